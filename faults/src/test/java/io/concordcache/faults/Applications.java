@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Applications h1, h2, … with Hibernate on one database, as processes on hosts that no fault cuts off: clients of the
- * cluster, which is their second-level cache. They read and write at random until they are closed, and are judged then.
+ * Runs Hibernate applications h1, h2, … that share one database and use the cluster as their second-level cache. Their
+ * hosts are never partitioned. They read and write at random until closed, and are checked afterwards.
  */
 final class Applications implements AutoCloseable {
     private static final String TIMEOUT = "2s";
@@ -32,7 +32,7 @@ final class Applications implements AutoCloseable {
     private final Path directory;
     private final List<Running> running = new ArrayList<>();
 
-    /** As many as there are hosts for, but one, which is that of the database; none if there are no hosts. */
+    /** Uses one spare host for the database, and each remaining one for an application. */
     Applications(Nodes nodes, long seed, Path logs, Path directory) {
         this.nodes = nodes;
         this.seed = seed;
@@ -92,7 +92,7 @@ final class Applications implements AutoCloseable {
         }
     }
 
-    /** Starts the database, and makes the tables. */
+    /** Starts the database and creates the tables. */
     void startDatabase() {
         if (count() > 0) {
             int host = nodes.otherHosts().get(0);
@@ -106,7 +106,7 @@ final class Applications implements AutoCloseable {
         }
     }
 
-    /** Starts the applications, once database and members are there. */
+    /** Starts the applications; the database and the members must be running. */
     void start() {
         String members =
                 nodes.members().stream().map(nodes::member).map(Member::address).collect(Collectors.joining(","));
@@ -127,11 +127,11 @@ final class Applications implements AutoCloseable {
         all().stream().filter(each -> each.name.startsWith("h")).forEach(Applications::awaitUp);
     }
 
-    /** No fault of a run ends any of them. */
+    /** Fails if a process has exited, since no fault kills them. */
     void requireAlive() {
         for (Running each : all()) {
             if (!each.process.isAlive()) {
-                throw new Injector.WrongException(each.name + " ended by itself; see its log");
+                throw new Injector.WrongException(each.name + " exited unexpectedly; see its log");
             }
         }
     }
@@ -149,12 +149,12 @@ final class Applications implements AutoCloseable {
         }
     }
 
-    /** What they read that was not in the database then, a line for each, once they are closed. */
+    /** Returns one line per stale read. Call after {@link #close}. */
     List<String> stale() {
         return Stress.stale(notes());
     }
 
-    /** What they did, of which so many reads were stale; counts when, too. */
+    /** Returns the applications' totals, and adds their operations to {@code counts}. */
     Report.Transactions transactions(int stale, Counts counts) {
         long[] sums = new long[3];
         for (int i = 1; i <= count(); i++) {
@@ -186,7 +186,7 @@ final class Applications implements AutoCloseable {
         };
     }
 
-    /** The applications before the database, so that they end in peace. */
+    /** Stops the applications before the database, so that they exit cleanly. */
     @Override
     public synchronized void close() {
         for (int i = 1; i < running.size(); i++) {

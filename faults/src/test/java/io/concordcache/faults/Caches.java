@@ -15,12 +15,12 @@ import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
 
-/** The caches of a run by name, as one process knows them: made by whoever needs them first, and watched. */
+/** One process's caches by name. Each is created on first use and gets a listener. */
 final class Caches {
     /**
-     * A cache and who listens to it.
+     * A cache and its listener.
      *
-     * @param jcache null of those that only the store knows
+     * @param jcache null if the cache is used only through the store SPI
      */
     record Open(
             long id,
@@ -41,13 +41,13 @@ final class Caches {
         return store;
     }
 
-    /** The id of a cache; asks the store the first time, and throws what it throws. */
+    /** Returns a cache's id. The first call goes to the store and propagates its exceptions. */
     long id(String name) {
         Open known = open.get(name);
         return known == null ? open(name, false).id : known.id;
     }
 
-    /** A cache by the JCache API; throws what that throws, or the store. */
+    /** Returns a cache through the JCache API; propagates JCache and store exceptions. */
     Cache<String, String> jcache(String name) {
         Open known = open.get(name);
         return (known == null ? open(name, true) : known).jcache;
@@ -71,7 +71,7 @@ final class Caches {
             }
             CacheInfo info = store.cache(name);
             if (info == null) {
-                throw new StoreUnavailableException("the cache " + name + " was created, but is not there");
+                throw new StoreUnavailableException("the cache " + name + " was created, but does not exist");
             }
             id = info.id();
         } else {
@@ -88,7 +88,7 @@ final class Caches {
         return new TreeMap<>(open);
     }
 
-    /** Stops to watch a cache, and forgets it. */
+    /** Unsubscribes from a cache and closes it. */
     synchronized void forget(String name) {
         Open known = open.remove(name);
         if (known != null) {

@@ -18,18 +18,18 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * A guard that an agent takes out of the product, to see that the checks miss it: methods of it return at once, true, null,
- * the largest number or nothing; or something that they do is left out.
+ * A deliberate bug that the checks must detect. An agent removes a safeguard from the product: it stubs out methods
+ * (which then return true, null or {@code Long.MAX_VALUE}), or removes single calls and field writes.
  */
 public enum Canary {
     NONE(Map.of(), List.of()),
-    /** Linearizable reads are served from the replica, whether there is a lease or not. */
+    /** Linearizable reads are served from the replica even without a lease. */
     PLAIN_READS(
             Map.of(
                     "io/concordcache/raft/lease/ReadLeases",
                     List.of("mayRead", "mayReadAll", "isSettled", "areSettled")),
             List.of(Fault.Kind.CUT_FOLLOWER, Fault.Kind.CUT_IN, Fault.Kind.STOP_FOLLOWER, Fault.Kind.CUT_LEADER)),
-    /** What was done already is done again when it is sent again. */
+    /** Retried requests are applied twice. */
     NO_DEDUP(
             Map.of("io/concordcache/raft/core/Session", List.of("recall")),
             List.of(
@@ -38,23 +38,23 @@ public enum Canary {
                     Fault.Kind.CUT_LEADER,
                     Fault.Kind.LOSS,
                     Fault.Kind.KILL_LEADER)),
-    /** Changes do not end the copies that clients hold. */
+    /** Changes do not invalidate clients' near-cache entries. */
     SKIP_INVALIDATION(
             Map.of("io/concordcache/raft/near/NearCopies", List.of("changed")),
             List.of(Fault.Kind.CUT_CLIENT, Fault.Kind.TRANSFER)),
-    /** A client goes on to answer linearizable reads from copies that it was told to drop. */
+    /** A client serves linearizable reads from invalidated near-cache entries. */
     IGNORED_DROPS(
             Map.of("io/concordcache/raft/lease/LeasedCopies", List.of("drop")),
             List.of(Fault.Kind.CUT_CLIENT, Fault.Kind.TRANSFER)),
-    /** A member says that it has an entry before its clients have dropped what it changes. */
+    /** A member acknowledges a log entry before its clients have invalidated the affected keys. */
     EARLY_CONFIRM(
             Map.of("io/concordcache/raft/lease/SubLeases", List.of("confirmed")),
             List.of(Fault.Kind.CUT_CLIENT, Fault.Kind.TRANSFER)),
-    /** A write is acknowledged before those who hold leases have it. */
+    /** A write is acknowledged before all lease holders have it. */
     NO_LEASE_WAIT(
             Map.of("io/concordcache/raft/ratis/replication/FollowerTracker", List.of("matching")),
             List.of(Fault.Kind.CUT_FOLLOWER, Fault.Kind.CUT_IN, Fault.Kind.STOP_FOLLOWER, Fault.Kind.SLOW)),
-    /** A follower says that it has entries which are not written yet, or could not be. */
+    /** A follower acknowledges entries whose write is pending or has failed. */
     EARLY_ANSWER(
             Map.of(
                     "io/concordcache/raft/ratis/transport/FollowerLog",
@@ -62,7 +62,7 @@ public enum Canary {
                     "io/concordcache/raft/ratis/transport/FollowerLog$RatisServer",
                     List.of("hasWritten")),
             List.of(Fault.Kind.AWAY_AND_DISK, Fault.Kind.AWAY_AND_STALL)),
-    /** A member goes on to read its old state under its lease while it loads a snapshot of the leader. */
+    /** A member keeps serving lease reads from its old state while it installs a snapshot. */
     LOAD_UNDER_LEASE(
             Map.of("io/concordcache/raft/ratis/statemachine/RatisStateMachine", List.of("pause/revoke")),
             List.of(Fault.Kind.SNAPSHOT_UNDER_LEASE),
@@ -83,19 +83,19 @@ public enum Canary {
     }
 
     /**
-     * Classes, and which of their methods return at once; of {@code METHOD/NAME} only the calls of a method that returns
-     * nothing, or what is put into a field.
+     * Returns the methods to stub out, by class. {@code METHOD/NAME} removes only the calls to the void method NAME, or
+     * the writes to the field NAME, within METHOD.
      */
     Map<String, List<String>> guards() {
         return guards;
     }
 
-    /** Faults that bring it to light. */
+    /** Returns the faults that expose this bug. */
     List<Fault.Kind> faults() {
         return faults;
     }
 
-    /** With which members run, unless another is asked for. */
+    /** Returns the default read lease for this canary. */
     ReadLease lease() {
         return lease;
     }
@@ -104,11 +104,11 @@ public enum Canary {
         return Arrays.stream(values())
                 .filter(each -> Text.lower(each).equals(text))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no canary " + text + "; there are "
+                .orElseThrow(() -> new IllegalArgumentException("unknown canary " + text + "; expected one of "
                         + Arrays.stream(values()).map(Text::lower).collect(Collectors.joining(", "))));
     }
 
-    /** The agent. */
+    /** The Java agent that removes the safeguards. */
     public static final class Agent implements ClassFileTransformer {
         private final Map<String, List<String>> guards;
 
@@ -127,7 +127,7 @@ public enum Canary {
         }
     }
 
-    /** The class without these. */
+    /** Returns the class file with these safeguards removed. */
     static byte[] without(List<String> guards, byte[] content) {
         ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
         Set<String> seen = new HashSet<>();
@@ -148,12 +148,12 @@ public enum Canary {
                         },
                         0);
         if (seen.size() < guards.size()) {
-            throw new IllegalStateException("of " + guards + " there are only " + seen);
+            throw new IllegalStateException("expected guards " + guards + ", but found only " + seen);
         }
         return writer.toByteArray();
     }
 
-    /** A method without some of what it does. */
+    /** Removes single calls and field writes from a method. */
     private static final class Parts extends MethodVisitor {
         private final String method;
         private final List<String> guards;

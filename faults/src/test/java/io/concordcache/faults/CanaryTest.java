@@ -18,7 +18,7 @@ class CanaryTest {
         }
     }
 
-    /** Else the agent would leave a guard in and nobody would notice. */
+    /** Otherwise the agent would silently leave a guard in place. */
     @ParameterizedTest
     @EnumSource
     void eachGuardIsWhereTheAgentLooksForIt(Canary canary) throws Exception {
@@ -38,7 +38,7 @@ class CanaryTest {
                 .hasMessageContaining("revoke/guess");
     }
 
-    /** Something with guards. */
+    /** A sample class to instrument. */
     public static final class Guarded {
         public boolean may() {
             return false;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** How many operations came to what, and when, for each process. */
+/** Counts operations by process, second and outcome. */
 final class Counts {
     /** One second of one process. */
     static final class Second {
@@ -46,13 +46,13 @@ final class Counts {
                 .computeIfAbsent(TimeUnit.NANOSECONDS.toSeconds(nanos - baseNanos), unused -> new Second());
     }
 
-    /** Counts calls: what happened to several keys at once is one. */
+    /** Counts a call; a multi-key call is counted once. */
     void add(String process, Op op) {
         String call = op.session() + op.call();
         boolean again = op.call() != 0 && !op.key().equals(Op.ALL) && call.equals(lastCall);
         lastCall = call;
         if (again || op.level() == Op.Level.COPY || op.outcome() == Op.Outcome.UNKNOWN) {
-            return; // counted already, or when its caller said so
+            return; // already counted, here or through failed()
         }
         byKind.merge(Text.lower(op.kind()), 1L, Long::sum);
         at(process, op.ended()).done++;
@@ -74,7 +74,7 @@ final class Counts {
         }
     }
 
-    /** Something was done that is no operation of a caller. */
+    /** Counts an operation that is not in a journal. */
     void done(String process, long nanos) {
         at(process, nanos).done++;
     }

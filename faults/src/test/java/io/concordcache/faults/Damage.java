@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Damages files of a member that does not run. */
+/** Corrupts the files of a stopped member. */
 final class Damage {
     private static final int NEAR_THE_END = 4_096;
     private static final int MOST_TORN = 200;
@@ -22,7 +22,7 @@ final class Damage {
 
     private Damage() {}
 
-    /** Cuts the last bytes off the newest file of the log; says what it did. */
+    /** Truncates the newest log segment; returns a description. */
     static String tear(Path data, double strength) throws IOException {
         Path file = newest(data, "log_inprogress_.*|log_\\d+-\\d+");
         if (file == null) {
@@ -36,7 +36,7 @@ final class Damage {
         }
     }
 
-    /** Flips a bit near the end of what is written in the newest file of the log. */
+    /** Flips a bit near the end of the data in the newest log segment. */
     static String flipLog(Path data, double strength) throws IOException {
         return flip(newest(data, "log_inprogress_.*|log_\\d+-\\d+"), strength, NEAR_THE_END);
     }
@@ -64,7 +64,7 @@ final class Damage {
         }
     }
 
-    /** A file of the log is made longer ahead of what is written, with zeros. */
+    /** Returns the end of the data; log segments are preallocated with zeros. */
     private static long writtenEnd(RandomAccessFile file) throws IOException {
         byte[] all = new byte[(int) file.length()];
         file.seek(0);
@@ -85,7 +85,7 @@ final class Damage {
         }
     }
 
-    /** With which entry each file of the log begins, also while a member runs and removes some. */
+    /** Returns the first index of each log segment. Safe while a running member purges segments. */
     static LongStream logs(Path data) {
         return Stream.ofNullable(data.toFile().listFiles())
                 .flatMap(Arrays::stream)

@@ -14,15 +14,15 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Lets writes of one process to its directory fail, or those to its log wait, as a bad disk does: a library that is loaded before all others reads with
- * each write from a file what is to happen.
+ * Makes a process's writes to its directory fail, or its log writes hang. An {@code LD_PRELOAD} library checks a
+ * control file on each write.
  *
- * @param control that file
+ * @param control the control file
  */
 record FailingDisk(Path control) {
     private static final int BYTES = 5 * Integer.BYTES;
 
-    /** With their numbers on Linux. */
+    /** Linux errno values. */
     enum Error {
         EIO(5),
         ENOSPC(28);
@@ -50,7 +50,7 @@ record FailingDisk(Path control) {
         return copy;
     }
 
-    /** What a process must find in its environment, for this is its disk. */
+    /** Returns the environment variables that make a process use this disk. */
     Map<String, String> environment(Path library, Path data) {
         return Map.of(
                 "LD_PRELOAD",
@@ -61,17 +61,17 @@ record FailingDisk(Path control) {
                 data.toString());
     }
 
-    /** From now on so many of thousand writes fail, and of what forces them to the disk, unless there is no space. */
+    /** Makes this many of 1,000 writes fail from now on, and fsync calls too unless the error is {@code ENOSPC}. */
     void fail(Error error, int ofThousand) throws IOException {
         set(error.number, ofThousand, 0);
     }
 
-    /** From now on whoever writes to the log waits, until all is well. */
+    /** Blocks log writes until {@link #heal}. */
     void stand() throws IOException {
         set(0, 0, 1);
     }
 
-    /** How many calls have failed or waited since it was well. */
+    /** Returns the number of calls that failed or blocked during the current fault. */
     int hit() throws IOException {
         if (!Files.exists(control)) {
             return 0;
@@ -80,14 +80,14 @@ record FailingDisk(Path control) {
         return bytes.getInt(2 * Integer.BYTES) + bytes.getInt(4 * Integer.BYTES);
     }
 
-    /** All is well from now on; says what {@link #hit} did. */
+    /** Ends the fault; returns the last value of {@link #hit}. */
     int heal() throws IOException {
         int hit = hit();
         set(0, 0, 0);
         return hit;
     }
 
-    /** In place, for processes have the file in their memory. */
+    /** Writes in place, because processes have the file memory-mapped. */
     private void set(int error, int ofThousand, int stands) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES).order(ByteOrder.nativeOrder());
         bytes.putInt(error)

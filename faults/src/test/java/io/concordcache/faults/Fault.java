@@ -6,15 +6,15 @@ import java.util.stream.Collectors;
 /**
  * One fault of a {@link Plan}.
  *
- * @param number from 1
- * @param at which member suffers, counted from the leader, which is 0, around; of kinds that name whom, or hit all, no use
- * @param restMillis time in peace before it begins, once the fault before is over
- * @param lengthMillis for how long it lasts, more or less: some end when the member is back
- * @param strength from 0 to 1, of kinds of which there is more and less
+ * @param number starts at 1
+ * @param at selects the target member, counted cyclically from the leader (0), if the kind leaves a choice
+ * @param restMillis the pause between the previous fault and this one
+ * @param lengthMillis the approximate duration; some faults last until the member is back
+ * @param strength the severity from 0 to 1, for kinds that have one
  */
 record Fault(int number, Kind kind, int at, long restMillis, long lengthMillis, double strength) {
 
-    /** What may happen; where it concerns one process, to which. */
+    /** The kinds of fault, each with its target. */
     enum Kind {
         KILL_LEADER(Whom.LEADER, "kill -9 of the leader"),
         KILL_FOLLOWER(Whom.FOLLOWER, "kill -9 of a follower"),
@@ -23,37 +23,37 @@ record Fault(int number, Kind kind, int at, long restMillis, long lengthMillis, 
         KILL_CLIENT(Whom.CLIENT, "kill -9 of a client"),
         STOP_LEADER(Whom.LEADER, "SIGSTOP of the leader"),
         STOP_FOLLOWER(Whom.FOLLOWER, "SIGSTOP of a follower"),
-        CUT_LEADER(Whom.LEADER, "the leader alone on one side of a cut, majority and clients on the other"),
-        CUT_FOLLOWER(Whom.FOLLOWER, "a follower alone on one side of a cut"),
+        CUT_LEADER(Whom.LEADER, "the leader is partitioned from the majority and the clients"),
+        CUT_FOLLOWER(Whom.FOLLOWER, "a follower is partitioned"),
         CUT_ALL(Whom.ALL, "no member reaches another"),
-        CUT_BRIDGE(Whom.FOLLOWER, "two halves that only one member reaches both of"),
-        CUT_OUT(Whom.LEADER, "what the leader sends is lost, what is sent to it arrives"),
-        CUT_IN(Whom.ANY, "what is sent to a member is lost, what it sends arrives"),
+        CUT_BRIDGE(Whom.FOLLOWER, "a partition into two halves that one member bridges"),
+        CUT_OUT(Whom.LEADER, "the leader's outbound packets are dropped"),
+        CUT_IN(Whom.ANY, "a member's inbound packets are dropped"),
         CUT_CLIENT(Whom.CLIENT, "a client reaches no member"),
         LOSS(Whom.ALL, "packets are lost on all links"),
-        SLOW(Whom.ANY, "a member sends through a narrow link, with a queue"),
+        SLOW(Whom.ANY, "a member's outbound bandwidth is throttled"),
         DELAY(Whom.LEADER, "packets take 20 to 200 ms each way, on all links or those of the leader"),
-        REORDER(Whom.ALL, "packets overtake each other on all links, and some come twice"),
+        REORDER(Whom.ALL, "packets are reordered and duplicated on all links"),
         CLOCK_HOUR(Whom.ANY, "the wall clock jumps by an hour"),
         CLOCK_SECOND(Whom.LEADER, "the wall clock jumps by a second"),
         TRANSFER(Whom.FOLLOWER, "leadership is transferred"),
-        LAG(Whom.FOLLOWER, "a member is away until the log it needs is gone: it gets a snapshot"),
+        LAG(Whom.FOLLOWER, "a member is down until the log is compacted, and needs a snapshot"),
         REPLACE(Whom.ANY, "a member is removed, loses its directory, joins again and is added"),
         REPLACE_LIFE(Whom.ANY, "a member is killed, loses its directory, and starts again"),
-        LOSE_MAJORITY(Whom.FOLLOWER, "all but a minority lose their directories, and a follower that is left goes on"),
+        LOSE_MAJORITY(Whom.FOLLOWER, "a majority loses its data, and a surviving follower recovers"),
         DISK_FULL(Whom.SMALL_DISK, "no space on the disk of a member"),
-        IO_ERROR(Whom.ANY, "writes of a member to its disk fail now and then"),
+        IO_ERROR(Whom.ANY, "a member's disk writes fail intermittently"),
         READ_ONLY(Whom.SMALL_DISK, "a member starts on a disk that is mounted read-only"),
         TORN_LOG(Whom.FOLLOWER, "the last bytes of a member's log are missing"),
         FLIPPED_LOG(Whom.FOLLOWER, "a bit near the end of a member's log is flipped"),
         FLIPPED_SNAPSHOT(Whom.FOLLOWER, "a bit in a member's snapshot is flipped"),
-        AWAY_AND_DISK(Whom.ALL, "a member is away, the disk of another fails, and then the leader is lost"),
-        AWAY_AND_STALL(Whom.ALL, "a member is away, the disk of another stands still, and both others are lost"),
-        SNAPSHOT_UNDER_LEASE(Whom.FOLLOWER, "a member misses more than the log keeps while it may answer reads"),
-        NARROW(Whom.FOLLOWER, "a member catches up through narrow links while large values are written"),
-        LIMITS(Whom.ALL, "member by member the largest entry of the log is another"),
+        AWAY_AND_DISK(Whom.ALL, "a member is down, another's disk fails, and then the leader is lost"),
+        AWAY_AND_STALL(Whom.ALL, "a member is down, another's disk hangs, and both others crash"),
+        SNAPSHOT_UNDER_LEASE(Whom.FOLLOWER, "a member needs a snapshot while it holds a read lease"),
+        NARROW(Whom.FOLLOWER, "a member catches up over throttled links while large values are written"),
+        LIMITS(Whom.ALL, "rolling change of the maximum log entry size"),
         CUT_FEED(Whom.ALL, "clients reach no member but the leader"),
-        SCALE(Whom.FOLLOWER, "members end in order until one is left, and come back with nothing");
+        SCALE(Whom.FOLLOWER, "all members but one shut down gracefully and rejoin empty");
 
         private final Whom whom;
         private final String says;
@@ -71,7 +71,7 @@ record Fault(int number, Kind kind, int at, long restMillis, long lengthMillis, 
             return says;
         }
 
-        /** Whether a process ends with it, and another takes its place. */
+        /** Whether the fault restarts a process. */
         boolean endsProcesses() {
             return switch (this) {
                 case KILL_LEADER,
@@ -115,7 +115,7 @@ record Fault(int number, Kind kind, int at, long restMillis, long lengthMillis, 
             };
         }
 
-        /** Whether it takes too long, or too much of the machine, for a run of some minutes. */
+        /** Whether the fault is too slow or expensive for a quick run. */
         boolean isLong() {
             return switch (this) {
                 case AWAY_AND_DISK, AWAY_AND_STALL, SNAPSHOT_UNDER_LEASE, NARROW, LIMITS, CUT_FEED, SCALE -> true;
@@ -127,11 +127,11 @@ record Fault(int number, Kind kind, int at, long restMillis, long lengthMillis, 
             return Arrays.stream(values())
                     .filter(kind -> kind.text().equals(text))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("there is no fault " + text + "; there are "
+                    .orElseThrow(() -> new IllegalArgumentException("unknown fault " + text + "; expected one of "
                             + Arrays.stream(values()).map(Kind::text).collect(Collectors.joining(", "))));
         }
 
-        /** As it is written in reports and on the command line. */
+        /** Returns the name used in reports and on the command line. */
         String text() {
             return Text.lower(this);
         }
@@ -141,7 +141,7 @@ record Fault(int number, Kind kind, int at, long restMillis, long lengthMillis, 
         LEADER,
         FOLLOWER,
         ANY,
-        /** The one member whose disk is a small one of its own. */
+        /** The member that has a small, dedicated file system. */
         SMALL_DISK,
         CLIENT,
         ALL

@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A quarter of what {@code faults/run --quick} does, beside whatever else is built. */
+/** Runs a quarter of {@code faults/run --quick} as part of the build. */
 @Tag("system")
 class FaultRunIT {
     private static final int RATE = 2_400;
-    /** More than the command has: other modules are tested at the same time. */
+    /** Longer than the command's limit, because other modules are tested concurrently. */
     private static final long MOST_SECONDS = 1_500;
 
     private static final @Nullable Long SECONDS = Long.getLong("faults.seconds");

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Samples of what may grow, and by how much it does: a straight line, by least squares, through all and through the later
- * half, for a process grows into its work at first.
+ * Estimates the growth of resource usage by least squares, over all samples and over the second half, which excludes
+ * warm-up.
  */
 final class Growths {
     private static final double SECONDS_PER_HOUR = 3_600;
@@ -22,7 +22,7 @@ final class Growths {
                 .add(new Sample(seconds, value));
     }
 
-    /** A process began anew, with nothing of what it had. */
+    /** Discards the samples of a restarted process. */
     void forget(String process) {
         samples.remove(process);
     }

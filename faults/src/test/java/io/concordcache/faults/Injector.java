@@ -18,11 +18,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Lets faults happen, and ends them. For one thread. */
+/** Injects and heals faults. Not thread-safe. */
 final class Injector {
     private static final long LAG_MILLIS = 2_000;
     private static final int LAG_VALUES = 80;
-    private static final int LAG_BYTES = 200_000; // together more than three files of the log
+    private static final int LAG_BYTES = 200_000; // more than three log segments in total
     private static final long HOUR_MILLIS = TimeUnit.HOURS.toMillis(1);
     private static final long SECOND_MILLIS = 1_000;
     private static final long DELAY_MILLIS = 1_500;
@@ -33,15 +33,15 @@ final class Injector {
     private static final long LEADER_SECONDS = 60;
 
     /**
-     * What happened.
+     * The result of injecting a fault.
      *
-     * @param target whom it hit
-     * @param healedNanos when the cause ended, or the process was started again
-     * @param note what is worth knowing
+     * @param target the affected processes
+     * @param healedNanos when the fault was healed, or the process was restarted
+     * @param note details for the report
      */
     record Injected(String target, long healedNanos, String note) {}
 
-    /** What the product must not have done. */
+    /** Signals that the product misbehaved. */
     static final class WrongException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -50,7 +50,7 @@ final class Injector {
         }
     }
 
-    /** Told of the time in which the wall clock of a member was set. */
+    /** Receives the intervals in which a member's wall clock was changed. */
     interface Jumps {
         void jumped(long fromNanos, long untilNanos);
     }
@@ -81,14 +81,14 @@ final class Injector {
             }
             pause(100);
         } while (System.nanoTime() - deadline < 0);
-        throw new WrongException("not within " + seconds + " s: " + what);
+        throw new WrongException("timed out after " + seconds + " s: " + what);
     }
 
     String leader() {
         return await("a leader", LEADER_SECONDS, nodes::leader).id();
     }
 
-    /** Who suffers. */
+    /** Chooses the fault's target. */
     private String target(Fault fault) {
         List<String> members = nodes.members();
         return switch (fault.kind().whom()) {
@@ -104,7 +104,7 @@ final class Injector {
         };
     }
 
-    /** Who suffers, is told as soon as it is known. */
+    /** Receives the target as soon as it is chosen. */
     interface Begins {
         void begins(String target);
     }
@@ -145,7 +145,7 @@ final class Injector {
             case FLIPPED_LOG -> damaged(target, Damage.flipLog(killed(target), fault.strength()));
             case FLIPPED_SNAPSHOT -> {
                 nodes.ask(target, "snapshot " + nodes.member(target).id());
-                pause(fault.lengthMillis()); // it is written by and by
+                pause(fault.lengthMillis()); // the snapshot is written asynchronously
                 yield damaged(target, Damage.flipSnapshot(killed(target), fault.strength()));
             }
             case AWAY_AND_DISK -> together.awayAndDisk(fault);
@@ -160,7 +160,7 @@ final class Injector {
 
     // Processes
 
-    /** Starts processes again, and waits until they are up. */
+    /** Restarts processes and waits until they are up. */
     long restart(List<String> ids) {
         long began = System.nanoTime();
         List<CompletableFuture<String>> starts = ids.stream().map(nodes::start).toList();
@@ -173,12 +173,12 @@ final class Injector {
     static void awaitUp(String id, CompletableFuture<String> start) {
         String said = said(start);
         if (!said.equals("up")) {
-            throw new WrongException(id + " did not start again: " + said);
+            throw new WrongException(id + " did not restart: " + said);
         }
     }
 
     static String said(CompletableFuture<String> start) {
-        return start.exceptionally(failure -> "nothing within " + Nodes.START_SECONDS + " s")
+        return start.exceptionally(failure -> "no response within " + Nodes.START_SECONDS + " s")
                 .join();
     }
 
@@ -212,14 +212,14 @@ final class Injector {
 
     // Links
 
-    /** What is sent one way. */
+    /** One direction of a network link. */
     record Link(String from, String to) {}
 
     private List<String> but(String id) {
         return nodes.all().stream().filter(other -> !other.equals(id)).toList();
     }
 
-    /** Now and then a client stays with the one that is cut off. */
+    /** Returns the other side of the partition; sometimes a client stays with the isolated member. */
     private List<String> others(String id, Fault fault) {
         List<String> others = new ArrayList<>(but(id));
         if (fault.strength() > 0.5) {
@@ -310,7 +310,7 @@ final class Injector {
         return new Injected(id, System.nanoTime(), rate);
     }
 
-    /** On all links, or on those of the leader; each has a delay of its own. */
+    /** Delays all links or only the leader's, each by a different amount. */
     private Injected delay(String leader, Fault fault) throws IOException {
         boolean isAll = fault.at() % 2 == 0;
         Random random = new Random(fault.at());
@@ -341,7 +341,7 @@ final class Injector {
 
     // Clocks
 
-    /** In the end the clocks of all show what the one shows that is most ahead: entries expire on time again. */
+    /** Afterwards sets all clocks to the one furthest ahead, so that entries expire on time again. */
     private Injected clock(String id, long millis, Fault fault) {
         long jump = fault.at() % 2 == 0 ? millis : -millis;
         long began = System.nanoTime();
@@ -379,7 +379,7 @@ final class Injector {
         return new Injected(id, healed, filled.equals("ok") ? taken : filled + ", " + taken);
     }
 
-    /** Asks again and again until the members are as they should be, for the answer may be late, or not known. */
+    /** Retries until the membership is as expected, since the response may be late or the outcome unknown. */
     private void admin(String by, String command, String id, boolean in) {
         await(command, ADMIN_SECONDS, () -> {
             String said = nodes.ask(by, command);
@@ -397,7 +397,7 @@ final class Injector {
                 nodes.kill(id);
             }
             Disks.delete(nodes.data(id));
-            return new Injected(id, restart(List.of(id)), "has another life now");
+            return new Injected(id, restart(List.of(id)), "has a new incarnation");
         }
         String other = nodes.membersBut(id).get(0);
         String old = nodes.member(id).id();
@@ -431,7 +431,7 @@ final class Injector {
         try (var out = Files.newOutputStream(ballast)) {
             while (System.nanoTime() - end < 0) {
                 try {
-                    out.write(block); // what is freed meanwhile is taken too
+                    out.write(block); // also takes space that is freed meanwhile
                 } catch (IOException e) {
                     full = true;
                     pause(10);
@@ -440,10 +440,10 @@ final class Injector {
         } finally {
             Files.delete(ballast);
         }
-        return new Injected(id, System.nanoTime(), full ? "" : "it did not get full in the time");
+        return new Injected(id, System.nanoTime(), full ? "" : "the disk did not fill up during the fault");
     }
 
-    /** The member may give up its log and start again by itself; in the end it must be able to lead, or follow, and write. */
+    /** The member may close its log and restart itself; afterwards it must be able to lead or follow, and write. */
     private Injected ioError(String id, Fault fault) throws IOException {
         FailingDisk disk = nodes.failingDisk(id);
         FailingDisk.Error error = fault.strength() < 0.5 ? FailingDisk.Error.EIO : FailingDisk.Error.ENOSPC;

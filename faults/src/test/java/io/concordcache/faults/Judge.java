@@ -19,17 +19,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads what all callers noted and gives it to the checker, generation of keys by generation, when all callers have gone on
- * to others. For one thread.
+ * Reads the workers' journals and passes each generation of keys to the checker once all workers have moved on. Not
+ * thread-safe.
  */
 final class Judge {
-    /** How far an entry's end may lie from its time to live: messages, ticks and a busy machine. */
+    /** The tolerance for an entry's expiry time, which covers message delays, ticks and a busy machine. */
     static final long CLOCK_BOUND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long ANY_TIME_NANOS = TimeUnit.HOURS.toNanos(1_000);
     private static final int BUDGET = 500_000;
 
-    /** One thing that must not happen. */
+    /** A violation. */
     record Finding(String group, String kind, long atNanos, String what) {}
 
     /** While the wall clock of a member jumps, the replicated clock may jump with it. */
@@ -47,9 +47,9 @@ final class Judge {
     private long judgedGroups;
 
     /**
-     * Reads all journals of a directory.
+     * Reads all journals in a directory.
      *
-     * @param evidence where operations that contradict each other are written
+     * @param evidence the directory for histories that fail the check
      */
     Judge(Path journals, Path evidence, long baseNanos, Counts counts) {
         this.journals = journals;
@@ -70,7 +70,10 @@ final class Judge {
         return judgedGroups;
     }
 
-    /** Reads what is new, and judges all generations that ended before this time; none of their callers is to come. */
+    /**
+     * Reads new journal lines and checks all generations that ended before this time. Their operations must have
+     * finished.
+     */
     void judge(long before) {
         long last = Keys.generation(baseNanos, before) - 1;
         try (Stream<Path> files = Files.list(journals)) {
@@ -117,7 +120,7 @@ final class Judge {
         });
     }
 
-    /** A clear concerns all keys of the cache of one generation. */
+    /** A clear affects all keys in its generation's cache. */
     private static String groupOf(Op op) {
         return op.key().equals(Op.ALL) ? Mix.Group.MANY.letter() + op.call() : Keys.groupOf(op.key());
     }
@@ -130,7 +133,7 @@ final class Judge {
         long bound = CLOCK_BOUND_NANOS;
         if (group.startsWith(Mix.Group.TTL.letter())) {
             long from = baseNanos + generationOf(group) * Keys.GENERATION_NANOS;
-            long until = from + 2 * Keys.GENERATION_NANOS; // the last of its entries has ended
+            long until = from + 2 * Keys.GENERATION_NANOS; // its last entry has expired by then
             boolean jumped = jumps.stream().anyMatch(jump -> jump.fromNanos < until && from < jump.untilNanos);
             bound = jumped ? ANY_TIME_NANOS : bound;
         }
@@ -154,7 +157,7 @@ final class Judge {
         }
     }
 
-    /** Journals of epochs that are judged, and in which all was well. */
+    /** Deletes the journals of epochs that passed the check. */
     private void removeOld() {
         if (!findings.isEmpty()) {
             return;

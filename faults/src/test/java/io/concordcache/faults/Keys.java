@@ -6,27 +6,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Names of keys for the callers of one process. All processes take the same at the same time, by their common monotonic
- * clock, and go on to new ones after a while, or after as many operations or unknown outcomes as a checker can bear; so
- * every history is short. Thread-safe.
+ * Chooses keys for one process's workers. All processes use the same keys at the same time, based on their shared
+ * monotonic clock. They move to new keys after a fixed time, or a number of operations or unknown outcomes, which keeps
+ * each history short enough to check. Thread-safe.
  */
 final class Keys {
     static final long GENERATION_NANOS = 6_000_000_000L;
-    /** So many generations share caches and files. */
+    /** The number of generations that share caches and files. */
     static final long GENERATIONS_PER_EPOCH = 20;
 
     private static final int OPERATIONS_PER_KEY = 500;
     private static final int UNKNOWN_PER_KEY = 8;
-    /** So often, more or less, callers go on to another key in a generation with a fault. */
+    /** Roughly how often workers switch keys in a generation with a fault. */
     private static final int SPARES = 3;
 
     /**
-     * A key, and who it is judged with.
+     * A key and the group that it is checked with.
      *
      * @param place for {@link #unknown}
      */
     record Key(Mix.Group group, long generation, String name, Place place) {
-        /** Each generation of several keys has a cache of its own, so that it can be cleared. */
+        /** Each generation of multi-key operations has its own cache, so that it can be cleared. */
         String cache() {
             long number = group == Mix.Group.MANY ? generation : epoch(generation);
             return group.letter() + "-" + number;
@@ -47,10 +47,8 @@ final class Keys {
     private long current = -1;
 
     /**
-     * Names of keys.
-     *
-     * @param baseNanos when the run began
-     * @param processes how many use the same keys
+     * @param baseNanos the start of the run
+     * @param processes the number of processes that share the keys
      */
     Keys(long baseNanos, int processes) {
         this.baseNanos = baseNanos;
@@ -66,7 +64,7 @@ final class Keys {
         return Math.floorDiv(generation, GENERATIONS_PER_EPOCH);
     }
 
-    /** The group of a key by its name. */
+    /** Returns the group of a key name. */
     static String groupOf(String key) {
         int dot = key.indexOf('.');
         return dot < 0 ? key : key.substring(0, dot);
@@ -76,7 +74,7 @@ final class Keys {
         return generation(baseNanos, now);
     }
 
-    /** The key of a slot now; counts as used for one operation. */
+    /** Returns a slot's current key, and counts one operation on it. */
     synchronized Key take(Mix.Group group, int slot, long now) {
         long generation = generation(now);
         if (generation != current) {
@@ -89,7 +87,7 @@ final class Keys {
         return key(group, generation, slot + spare * group.slots(), place);
     }
 
-    /** All keys of a group that callers have taken since this moment, and some more. */
+    /** Returns a superset of the group's keys that were used since this time. */
     List<Key> since(Mix.Group group, long since, long now) {
         List<Key> keys = new ArrayList<>();
         for (long generation = generation(since); generation <= generation(now); generation++) {
@@ -104,7 +102,7 @@ final class Keys {
         return new Key(group, generation, group.letter() + generation + "." + number, place);
     }
 
-    /** An operation on this key came to an outcome that is not known. */
+    /** Records an operation with an unknown outcome on this key. */
     synchronized void unknown(Key key) {
         if (key.generation() == current) {
             used.computeIfAbsent(key.place(), unused -> new Use()).unknown++;

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class KeysTest {
-    private static final long BASE = -5_000_000_000_000L; // the monotonic clock begins anywhere
+    private static final long BASE = -5_000_000_000_000L; // the monotonic clock has an arbitrary origin
 
     private static long at(long generation) {
         return BASE + generation * Keys.GENERATION_NANOS + 17;

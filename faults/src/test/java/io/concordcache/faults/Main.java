@@ -56,7 +56,7 @@ final class Main {
         return canary == Canary.NONE ? parts() : canary();
     }
 
-    /** @throws IllegalArgumentException if one is unknown, or they do not go together */
+    /** @throws IllegalArgumentException if an option is unknown, or options conflict */
     void parse(String... args) {
         Deque<String> words = new ArrayDeque<>(List.of(args));
         while (!words.isEmpty()) {
@@ -78,14 +78,14 @@ final class Main {
                 case "--output" -> output = Path.of(value(word, words));
                 default -> {
                     if (word.startsWith("-") || !merges) {
-                        throw new IllegalArgumentException("what is " + word + "?");
+                        throw new IllegalArgumentException("unknown option " + word);
                     }
                     others.add(Path.of(word));
                 }
             }
         }
         if (members != 3 && members != 5) {
-            throw new IllegalArgumentException("--members is 3 or 5, not " + members);
+            throw new IllegalArgumentException("--members must be 3 or 5, not " + members);
         }
         if (rate < 1 || (seconds != null && seconds < 1)) {
             throw new IllegalArgumentException("--rate and --seconds must be positive");
@@ -167,7 +167,7 @@ final class Main {
             Path to = mode == Mode.NIGHTLY ? output().resolve("part-" + (part + 1)) : output();
             Report report = Run.of(settings(firstSeed(part), amount, kindsOfPart, to), System.out);
             all = all == null ? report : all.and(report);
-            // A repetition, or a run of another length, is as long as it was asked to be.
+            // A repeated run, or one with an explicit duration, has a single part.
             if (mode != Mode.NIGHTLY || !report.isGood() || seconds != null || isEnough(all)) {
                 break;
             }
@@ -176,7 +176,7 @@ final class Main {
         return ended(all);
     }
 
-    /** Members come and go without a command in one part of four. */
+    /** Enables dynamic membership in one of four parts. */
     static List<Fault.Kind> ofSeed(List<Fault.Kind> kinds, long seed) {
         return kinds.stream()
                 .filter(kind -> kind != Fault.Kind.SCALE || seed % 4 == 0)
@@ -208,7 +208,7 @@ final class Main {
             report.growth()
                     .forEach(each -> System.out.printf(
                             Locale.ROOT,
-                            "%-3s %-18s %,15.0f to %,15.0f, %+,15.0f an hour, %+,15.0f in the later half%n",
+                            "%-3s %-18s %,15.0f to %,15.0f, %+,15.0f per hour, %+,15.0f in the second half%n",
                             each.process(),
                             each.what(),
                             each.first(),
@@ -218,17 +218,17 @@ final class Main {
         }
         if (!report.isGood()) {
             System.out.println(
-                    "NOT WELL: " + report.summary() + "; evidence in " + output() + "; again with " + report.repeat());
+                    "FAILED: " + report.summary() + "; evidence in " + output() + "; repeat with " + report.repeat());
             return 1;
         }
         if (seconds == null && kinds == null && !isEnough(report)) {
-            System.out.println("TOO LITTLE: " + report.summary() + "; at least "
+            System.out.println("INCOMPLETE: " + report.summary() + "; at least "
                     + mode.enough().faults() + " faults and "
-                    + Text.count(mode.enough().operations()) + " operations are asked for; again with "
+                    + Text.count(mode.enough().operations()) + " operations are required; repeat with "
                     + report.repeat());
             return 1;
         }
-        System.out.println("all is well: " + report.summary() + "; " + output().resolve("report.md"));
+        System.out.println("passed: " + report.summary() + "; " + output().resolve("report.md"));
         return 0;
     }
 
@@ -252,7 +252,7 @@ final class Main {
         Report report = Run.of(settings(firstSeed(), amount, of, output()), System.out);
         boolean found = report.anomalies().stream().anyMatch(each -> each.kind().equals("violation"));
         System.out.println((found ? "found: " : "NOT FOUND: ") + Text.lower(canary) + ", " + report.summary()
-                + "; again with " + report.repeat());
+                + "; repeat with " + report.repeat());
         return found ? 0 : 1;
     }
 }

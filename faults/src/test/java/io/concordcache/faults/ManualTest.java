@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The options that the page on faults shows are known. */
+/** Checks that the commands in docs/faults.md parse. */
 class ManualTest {
     private static final Pattern COMMAND = Pattern.compile("(?m)^faults/run ([^#\n]*)");
 

@@ -2,21 +2,21 @@ package io.concordcache.faults;
 
 import java.util.Random;
 
-/** What one caller asks for, one after the other without end, as it follows from a seed. */
+/** Generates one worker's endless sequence of operations from a seed. */
 final class Mix {
-    /** Keys that are judged together: those of one group in one generation lie in one cache. */
+    /** Keys that are checked together. Within a generation they share a cache. */
     enum Group {
-        /** Everything on single keys but time to live. */
+        /** Single-key operations without TTL. */
         SINGLE(16),
         /** Entries that expire. */
         TTL(8),
-        /** Several keys at once. */
+        /** Multi-key operations. */
         MANY(4),
-        /** What readers keep copies of. */
+        /** Keys in near caches. */
         NEAR(8),
-        /** By the JCache API. */
+        /** Operations through the JCache API. */
         JCACHE(8),
-        /** Large values, of callers that a fault brings along. */
+        /** Large values, written only during certain faults. */
         LARGE(4);
 
         private final int slots;
@@ -29,13 +29,13 @@ final class Mix {
             return slots;
         }
 
-        /** What names of keys begin with. */
+        /** Returns the prefix of the group's keys. */
         String letter() {
             return name().substring(0, 1).toLowerCase(java.util.Locale.ROOT);
         }
     }
 
-    /** What is asked for, and how often among the others. */
+    /** An operation and its relative frequency. */
     enum Action {
         GET(Group.SINGLE, 60),
         GET_SESSION(Group.SINGLE, 15),
@@ -44,14 +44,14 @@ final class Mix {
         PUT_IF_ABSENT(Group.SINGLE, 5),
         GET_AND_PUT(Group.SINGLE, 5),
         REMOVE(Group.SINGLE, 3),
-        /** Reads a number and writes the next, if nobody else has. */
+        /** Read followed by compare-and-set. */
         INCREMENT(Group.SINGLE, 7),
         TTL_GET(Group.TTL, 16),
         TTL_PUT(Group.TTL, 4),
         TTL_TOUCH(Group.TTL, 1),
         GET_ALL(Group.MANY, 6),
         PUT_ALL(Group.MANY, 2),
-        /** Only in some generations: who cannot say where in the log a clear stands can check less. */
+        /** Only in some generations, because a clear's unknown log index weakens the check. */
         CLEAR(Group.MANY, 1),
         NEAR_GET(Group.NEAR, 25),
         NEAR_PUT(Group.NEAR, 3),
@@ -59,7 +59,7 @@ final class Mix {
         JCACHE_PUT(Group.JCACHE, 3),
         JCACHE_REMOVE(Group.JCACHE, 1),
         JCACHE_REPLACE(Group.JCACHE, 2),
-        /** An entry processor that puts a value in place of another. */
+        /** An entry processor that replaces the value. */
         JCACHE_INVOKE(Group.JCACHE, 4);
 
         private final Group group;
@@ -80,10 +80,10 @@ final class Mix {
     }
 
     /**
-     * One step.
+     * One operation.
      *
-     * @param slot which key of the group
-     * @param ttlMillis the time to live of what has one
+     * @param slot the key's index in the group
+     * @param ttlMillis the TTL, for actions that set one
      */
     record Step(Action action, int slot, long ttlMillis) {}
 

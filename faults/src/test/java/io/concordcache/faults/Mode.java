@@ -3,13 +3,13 @@ package io.concordcache.faults;
 import java.util.Arrays;
 import java.util.List;
 
-/** How much is run. */
+/** The size of a run. */
 enum Mode {
-    /** A few minutes: every kind of fault some times. */
+    /** A few minutes, with each kind of fault a few times. */
     QUICK(480, 40, 300_000, 2_500, 6_000),
-    /** Some hours, in parts with clusters of their own. */
+    /** Several hours, in parts that each use a new cluster. */
     NIGHTLY(900, 500, 3_000_000, 6_000, 90_000),
-    /** One cluster for long, whose processes go on: what grows is seen. */
+    /** One long-lived cluster without restarts, to find leaks. */
     SOAK(86_400, 1, 1, 4_000, 20_000);
 
     private final long seconds;
@@ -26,12 +26,12 @@ enum Mode {
         this.longestStopMillis = longestStopMillis;
     }
 
-    /** Of one part. */
+    /** Returns the size of one part. */
     Run.Amount part() {
         return this == QUICK ? enough() : Run.Amount.ofSeconds(seconds);
     }
 
-    /** Less is no good run. */
+    /** Returns the minimum that a run must reach to pass. */
     Run.Amount enough() {
         return new Run.Amount(seconds, faults, operations);
     }

@@ -53,21 +53,21 @@ import javax.cache.CacheManager;
 import javax.cache.Caching;
 import org.jspecify.annotations.Nullable;
 
-/** One member or client in a process of its own, which does what it is asked as a {@link Child}. */
+/** A member or client process that executes commands as a {@link Child}. */
 final class Node {
-    private static final String SNAPSHOT_ENTRIES = "400"; // so that one that lags needs one
+    private static final String SNAPSHOT_ENTRIES = "400"; // so that a lagging member needs a snapshot
     private static final String OPERATION_TIMEOUT = "2s";
     private static final int JOIN_MILLIS = 10_000;
     private static final int GROWN_AT_ONCE = 2_000;
 
     /**
-     * What a process is told when it starts, as words of its command line.
+     * The command-line arguments of a process.
      *
      * @param role member, join or client
-     * @param session what the names of its callers begin with: never the same again
-     * @param directory of a member's log and snapshots
-     * @param processes how many use the same keys
-     * @param settings of a member, beside those that all have
+     * @param session the prefix of its workers' names, unique for each start
+     * @param directory for a member's log and snapshots
+     * @param processes the number of processes that share the keys
+     * @param settings additional settings of a member
      */
     record Arguments(
             String role,
@@ -117,7 +117,7 @@ final class Node {
     private final CacheStore store;
     private final Caches caches;
     private final Keys keys;
-    /** Callers that came for one thing. */
+    /** Numbers the one-off workers. */
     private final AtomicInteger singles = new AtomicInteger();
 
     private final Map<String, Long> unwatched = new ConcurrentHashMap<>();
@@ -161,7 +161,7 @@ final class Node {
             properties.put("join", String.valueOf(a.role.equals("join")));
             properties.put("durability", "disk");
             properties.put("directory", a.directory.toString());
-            properties.put("plaintext", "allowed"); // in a network of its own
+            properties.put("plaintext", "allowed"); // the network is isolated
             properties.put("snapshot.entries", SNAPSHOT_ENTRIES);
             properties.putAll(a.settings);
         }
@@ -223,7 +223,7 @@ final class Node {
                 case "heard" -> heard();
                 case "sample" -> sample();
                 case "threads" -> threads();
-                default -> "what is " + words[1];
+                default -> "unknown command " + words[1];
             };
         } catch (StoreException | CacheException e) {
             return "failed " + e.getMessage().replace('\n', ' ');
@@ -238,7 +238,7 @@ final class Node {
         return new Worker(session, place, new Mix(arguments.seed + session.hashCode()));
     }
 
-    /** What a caller does that is here for this alone. */
+    /** Runs a task on a one-off worker. */
     private String single(Function<Worker, String> task) {
         Worker worker = worker(arguments.session + "t" + singles.incrementAndGet(), 0);
         try {
@@ -286,7 +286,7 @@ final class Node {
         return "ok";
     }
 
-    /** A linearizable read, of a cache that need not be there. */
+    /** Performs a linearizable read; the cache need not exist. */
     private String probe() {
         var unused = store.cache("probe");
         return "ok";
@@ -313,7 +313,7 @@ final class Node {
         return cache.containsKey(removed) ? "stored" : "refused";
     }
 
-    /** Makes the log longer, and nothing else by much. */
+    /** Grows the log while keeping the state small. */
     private String fill(int count, int size) {
         long cache = caches.id("fill");
         Bytes value = Worker.bytes("x".repeat(size));
@@ -324,13 +324,13 @@ final class Node {
         return "ok";
     }
 
-    /** One entry of the log with so many values. */
+    /** Writes this many values in one log entry. */
     private String burst(int count, int size) {
         var unused = putAll(unwatched("burst"), 0, count, size);
         return "ok";
     }
 
-    /** Many entries in a cache of their own, so that snapshots take their time. */
+    /** Fills a separate cache, so that snapshots are slow. */
     private String grow(String cache, int count, int size) {
         long id = unwatched(cache);
         for (int from = 0; from < count; from += GROWN_AT_ONCE) {
@@ -339,7 +339,7 @@ final class Node {
         return "ok";
     }
 
-    /** Nobody listens to what is only there to be much. Asks the store the first time. */
+    /** Returns the id of a filler cache without a listener, creating it on first use. */
     private long unwatched(String cache) {
         return unwatched.computeIfAbsent(cache, name -> {
             Outcome created = store.execute(new Command.CreateCache(CacheDefinition.named(name)));
@@ -365,7 +365,7 @@ final class Node {
         return "ok";
     }
 
-    /** Of all that this replica holds, wherever it stands. */
+    /** Hashes this replica's current contents. */
     private String hash() {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -400,7 +400,7 @@ final class Node {
 
     // Listeners
 
-    /** What listeners found goes to a journal, as what callers found does. */
+    /** Writes the listeners' findings to a journal. */
     private void noteListeners() {
         List<String> wrong = new ArrayList<>();
         caches.all().values().forEach(open -> wrong.addAll(open.watch().takeWrong()));
@@ -411,7 +411,7 @@ final class Node {
         }
     }
 
-    /** {@code ok EVENTS GAPS}, or a key of which the last change has not been heard. */
+    /** Returns {@code ok EVENTS GAPS}, or describes a key whose last change was not received. */
     private String heard() {
         long events = 0;
         long gaps = 0;
@@ -426,15 +426,15 @@ final class Node {
                 Entry entry = entries.get(i);
                 long is = entry == null ? 0 : entry.version();
                 if (is != known.get(i).getValue()) {
-                    return "of " + each.getKey() + " " + Worker.text(keys.get(i)) + " version "
-                            + known.get(i).getValue() + " was heard of last, and there is " + is;
+                    return "cache " + each.getKey() + " " + Worker.text(keys.get(i)) + " version "
+                            + known.get(i).getValue() + " was received last, but the current version is " + is;
                 }
             }
         }
         return "ok " + events + " " + gaps;
     }
 
-    // What grows
+    // Resource usage
 
     /** See {@code Run.SAMPLES}. */
     private String sample() {
@@ -457,7 +457,7 @@ final class Node {
         }
     }
 
-    /** To the log. */
+    /** Writes a thread dump to the log. */
     private static String threads() {
         Thread.getAllStackTraces()
                 .forEach((thread, stack) -> System.err.println(thread + " " + thread.getState() + "\n    "

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members m1, m2, … and clients c1, c2, … as processes, each on a host of a {@link Network}; all end with it. A member that
- * is replaced keeps its name here, and has a new one in the group.
+ * Runs members m1, m2, … and clients c1, c2, … as processes, each on a host of a {@link Network}. Closing it kills
+ * them. A replaced member keeps its name here, but gets a new id in the cluster.
  */
 final class Nodes implements AutoCloseable {
     static final long START_SECONDS = 120;
@@ -53,20 +53,20 @@ final class Nodes implements AutoCloseable {
     private final Path library;
     private final Map<String, Running> running = new ConcurrentHashMap<>();
     private final Map<String, Integer> replaced = new ConcurrentHashMap<>();
-    /** Of those that do not run the classes under test. */
+    /** For processes that do not run the classes under test. */
     private final Map<String, String> classPaths = new ConcurrentHashMap<>();
 
     private final Map<String, Map<String, String>> settings = new ConcurrentHashMap<>();
 
     private final AtomicInteger incarnations = new AtomicInteger();
-    /** How far the clocks of all are ahead, in milliseconds. */
+    /** The offset of all wall clocks, in milliseconds. */
     private volatile long aheadMillis;
 
     private volatile int heapMegabytes = 160;
     private volatile boolean touchesHeap;
     private volatile boolean comeAndGo;
 
-    /** With so many hosts besides, for processes of others. */
+    /** @param others the number of spare hosts for other processes */
     Nodes(Path directory, Path logs, int members, int clients, int others, long seed, Canary canary, long baseNanos)
             throws IOException {
         this.directory = directory;
@@ -129,7 +129,7 @@ final class Nodes implements AutoCloseable {
         return members().stream().filter(other -> !other.equals(id)).toList();
     }
 
-    /** The member whose disk is small, and a file system of its own. */
+    /** Returns the member that has a small, dedicated file system. */
     String smallDisk() {
         return "m" + members;
     }
@@ -142,7 +142,7 @@ final class Nodes implements AutoCloseable {
         return disk(id).resolve("data");
     }
 
-    /** How writes of a member fail. */
+    /** Returns the control for a member's disk faults. */
     FailingDisk failingDisk(String id) {
         return new FailingDisk(directory.resolve(id + ".disk"));
     }
@@ -159,35 +159,35 @@ final class Nodes implements AutoCloseable {
         return network;
     }
 
-    /** The number of its host. */
+    /** Returns a process's host number. */
     int host(String id) {
         int number = Integer.parseInt(id.substring(1));
         return id.startsWith("c") ? members + number : number;
     }
 
-    /** The numbers of all hosts. */
+    /** Returns all host numbers. */
     List<Integer> hosts() {
         return IntStream.rangeClosed(1, members + clients + others).boxed().toList();
     }
 
-    /** The numbers of those for processes of others. */
+    /** Returns the numbers of the spare hosts. */
     List<Integer> otherHosts() {
         return hosts().subList(members + clients, hosts().size());
     }
 
-    /** As the group knows it now. */
+    /** Returns the member's current identity in the cluster. */
     Member member(String id) {
         Member first = network.member(host(id));
         int times = replaced.getOrDefault(id, 0);
         return times == 0 ? first : new Member(id + "r" + times, first.host(), first.port());
     }
 
-    /** From now on it is another for the group. */
+    /** Gives the member a new id in the cluster. */
     void renew(String id) {
         replaced.merge(id, 1, Integer::sum);
     }
 
-    /** From its next start it runs other classes than those under test; null for those. */
+    /** Sets the class path for later starts; null selects the classes under test. */
     void runs(String id, @Nullable String classPath) {
         if (classPath == null) {
             classPaths.remove(id);
@@ -196,12 +196,12 @@ final class Nodes implements AutoCloseable {
         }
     }
 
-    /** From its next start a member has this setting. */
+    /** Sets a member's setting for later starts. */
     void set(String id, String setting, String value) {
         settings.computeIfAbsent(id, unused -> new ConcurrentHashMap<>()).put(setting, value);
     }
 
-    /** Members come and go without a command, from their first start on. */
+    /** Enables dynamic membership. Call before the first start. */
     void letComeAndGo() {
         comeAndGo = true;
         members().forEach(id -> set(id, "members.voters", "3"));
@@ -211,12 +211,12 @@ final class Nodes implements AutoCloseable {
         return comeAndGo;
     }
 
-    /** Of each process that is started from now on. */
+    /** Sets the heap size for later starts. */
     void heap(int megabytes) {
         heapMegabytes = megabytes;
     }
 
-    /** The heap of each process that is started from now on is resident at once, so that whatever else grows shows. */
+    /** Pre-touches the heap on later starts, so that RSS shows only off-heap growth. */
     void touchHeap() {
         touchesHeap = true;
     }
@@ -231,10 +231,10 @@ final class Nodes implements AutoCloseable {
 
     // Processes
 
-    /** A process, and what the names of its callers begin with. */
+    /** A process and the prefix of its workers' names. */
     private record Running(String session, Child process) {}
 
-    /** Starts a process; what it says first is {@code up}, {@code refused …} or {@code ended}. */
+    /** Starts a process; the result is {@code up}, {@code refused …} or {@code ended}. */
     CompletableFuture<String> start(String id, String role) {
         String session = id + "_" + incarnations.incrementAndGet();
         List<Member> list = members().stream().map(this::member).toList();
@@ -278,7 +278,7 @@ final class Nodes implements AutoCloseable {
         return start(id, id.startsWith("m") ? "member" : "client");
     }
 
-    /** What names of its callers begin with: another at each start. */
+    /** Returns the prefix of a process's worker names, which changes with each start. */
     String session(String id) {
         return running.get(id).session;
     }
@@ -296,7 +296,7 @@ final class Nodes implements AutoCloseable {
         return running.get(id).process.begin(command);
     }
 
-    /** Asks, and waits; {@code late} if there is no answer. */
+    /** Sends a command and returns the response, or {@code late} on timeout. */
     String ask(String id, String command) {
         return running.get(id).process.ask(command);
     }
@@ -305,7 +305,7 @@ final class Nodes implements AutoCloseable {
         running.get(id).process.signal(signal);
     }
 
-    /** Lets it end by itself. */
+    /** Shuts a process down gracefully. */
     void end(String id) {
         running.get(id).process.end();
     }
@@ -314,15 +314,15 @@ final class Nodes implements AutoCloseable {
         running.get(id).process.kill();
     }
 
-    /** Ends all at once; what they have noted stays. */
+    /** Kills all processes at once; their journals remain. */
     void killAll() {
         Child.killAll(running.values().stream().map(Running::process).toList());
     }
 
-    /** What the members say of who leads. */
+    /** A leader as reported by a process. */
     record Leader(String id, long term) {}
 
-    /** The leader of the newest term that any process knows of, null if none knows one. */
+    /** Returns the leader of the highest term that any process knows, or null. */
     @Nullable
     Leader leader() {
         Map<String, CompletableFuture<String>> asked = new TreeMap<>();
@@ -348,7 +348,7 @@ final class Nodes implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** How often members have logged this. */
+    /** Returns the number of member log lines that contain this text. */
     int logged(String what) throws IOException {
         int times = 0;
         for (String id : members()) {

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * The faults of a run, one after the other without end, as they follow from a seed. Each kind comes once before any comes
- * again, so that a run that is cut short has seen as many kinds as it could.
+ * Generates an endless sequence of faults from a seed. Every kind occurs once before any repeats, so that a short run
+ * covers as many kinds as possible.
  */
 final class Plan implements Iterator<Fault> {
     private static final long SHORTEST_MILLIS = 200;
     private static final long LONGEST_REST_MILLIS = 1_500;
-    /** One of so many stops is a long one. */
+    /** One in this many pauses is long. */
     private static final int LONG_STOPS = 4;
 
     private final Random random;
@@ -26,8 +26,8 @@ final class Plan implements Iterator<Fault> {
     /**
      * Plans faults of these kinds.
      *
-     * @param longestMillis most that one may last
-     * @param longestStopMillis most that a process may be stopped, now and then
+     * @param longestMillis the maximum duration of a fault
+     * @param longestStopMillis the maximum duration of the occasional long SIGSTOP
      */
     Plan(long seed, List<Fault.Kind> kinds, long longestMillis, long longestStopMillis) {
         if (kinds.isEmpty()) {

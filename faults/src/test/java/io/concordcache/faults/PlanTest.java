@@ -58,7 +58,7 @@ class PlanTest {
             assertThat(Fault.Kind.parse(kind.text())).isEqualTo(kind);
         }
         assertThatThrownBy(() -> Fault.Kind.parse("rain"))
-                .hasMessageContaining("there is no fault rain")
+                .hasMessageContaining("unknown fault rain")
                 .hasMessageContaining("kill-leader");
     }
 

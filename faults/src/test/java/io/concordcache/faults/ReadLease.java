@@ -3,11 +3,11 @@ package io.concordcache.faults;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** For how long members of a run may answer linearizable reads by themselves. */
+/** The read lease duration of a run's members. */
 enum ReadLease {
-    /** As the product has it. */
+    /** The product's default. */
     SHORT("1s", 1_000),
-    /** Long enough for a member to be away, and back for a snapshot, before it ends. */
+    /** Long enough to outlast a partition and the following snapshot installation. */
     LONG("15s", 15_000),
     OFF("off", 0);
 
@@ -19,7 +19,7 @@ enum ReadLease {
         this.millis = millis;
     }
 
-    /** As the setting has it. */
+    /** Returns the setting's value. */
     String text() {
         return text;
     }
@@ -28,7 +28,7 @@ enum ReadLease {
         return millis;
     }
 
-    /** That of a run; runs whose seeds count up have one after the other. */
+    /** Returns the lease for a seed; consecutive seeds cycle through all values. */
     static ReadLease of(long seed) {
         return values()[(int) Math.floorMod(seed, (long) values().length)];
     }
@@ -37,7 +37,7 @@ enum ReadLease {
         return Arrays.stream(values())
                 .filter(each -> each.text.equals(text))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("--read-lease is one of "
+                .orElseThrow(() -> new IllegalArgumentException("--read-lease must be one of "
                         + Arrays.stream(values()).map(ReadLease::text).collect(Collectors.joining(", ")) + ", not "
                         + text));
     }

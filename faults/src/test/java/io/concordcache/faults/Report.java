@@ -15,14 +15,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one run came to, or several together. Times are milliseconds since its begin.
+ * The results of one or more runs. Times are milliseconds since the start of the run.
  *
- * @param repeat the command that repeats it, for one run
- * @param leases for how long members may answer reads by themselves; null in reports from before it was one of several
- * @param judged how many generations of groups of keys were judged
- * @param snapshots how often a member took over one of the leader
- * @param transactions of applications with Hibernate
- * @param events how many changes listeners heard of, and {@code gaps}: how often they were told that they missed some
+ * @param repeat the command that repeats the run
+ * @param leases the read lease durations; null in older reports
+ * @param judged the number of key groups checked, one per group and generation
+ * @param snapshots the number of snapshots installed from a leader
+ * @param transactions the totals of the Hibernate applications
+ * @param events the number of changes that listeners received; {@code gaps} counts notifications of missed changes
  */
 record Report(
         List<Long> seeds,
@@ -45,11 +45,11 @@ record Report(
             new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
 
     /**
-     * A fault that happened.
+     * An injected fault.
      *
-     * @param target the process, or what was hit
-     * @param recoveredMillis when all processes had answered a linearizable read after it was over
-     * @param note what is worth knowing, else empty
+     * @param target the affected processes
+     * @param recoveredMillis when all processes had served a linearizable read after the fault
+     * @param note details, or empty
      */
     record Injected(
             long seed,
@@ -66,18 +66,18 @@ record Report(
     }
 
     Report {
-        if (transactions == null) { // an older report that was read
+        if (transactions == null) { // parsed from an older report
             transactions = Transactions.NONE;
         }
     }
 
     /**
-     * What applications did on one database, with the cluster as Hibernate's second-level cache.
+     * The totals of the applications that use the cluster as Hibernate's second-level cache.
      *
-     * @param committed transactions that wrote, as far as is known
-     * @param reads of rows, collections and results of queries
-     * @param hits of the second-level cache, and of that of queries, where it is known
-     * @param stale reads of what was not the state of the database at any moment of them
+     * @param committed write transactions known to have committed
+     * @param reads reads of rows, collections and query results
+     * @param hits second-level and query cache hits, where known
+     * @param stale reads whose result was not the database's state at any time during the read
      */
     record Transactions(long committed, long reads, long hits, long stale) {
         static final Transactions NONE = new Transactions(0, 0, 0, 0);
@@ -89,9 +89,9 @@ record Report(
     }
 
     /**
-     * Calls by their outcome.
+     * Call counts by outcome.
      *
-     * @param conditionFailed done, and the condition did not hold
+     * @param conditionFailed completed, but the condition did not hold
      * @param notDone known to have had no effect
      */
     record Operations(long ok, long conditionFailed, long notDone, long unknown, Map<String, Long> byKind) {
@@ -99,7 +99,7 @@ record Report(
             return ok + conditionFailed + notDone + unknown;
         }
 
-        /** Those that the checker has seen the result of. */
+        /** Returns the number of calls whose result the checker saw. */
         long answered() {
             return ok + conditionFailed;
         }
@@ -117,16 +117,16 @@ record Report(
     }
 
     /**
-     * What must not have happened.
+     * A failed check.
      *
-     * @param kind {@code violation}, {@code unknown} if the checker gave up, or what else it is
+     * @param kind {@code violation}, {@code unknown} if the checker gave up, or another category
      */
     record Anomaly(long seed, String kind, String where, long atMillis, String what) {}
 
     /**
-     * How something of a process grows, by straight lines through its samples.
+     * The growth of one resource of a process, by linear regression.
      *
-     * @param laterPerHour in the later half of the time
+     * @param laterPerHour the rate in the second half of the run
      */
     record Growth(
             String process, String what, int samples, double first, double last, double perHour, double laterPerHour) {}
@@ -135,7 +135,7 @@ record Report(
         return anomalies.isEmpty();
     }
 
-    /** This and another as one; what repeats one of them says nothing of both. */
+    /** Merges two reports. */
     Report and(Report other) {
         return new Report(
                 join(seeds, other.seeds),
@@ -174,18 +174,18 @@ record Report(
         return GSON.fromJson(json, Report.class);
     }
 
-    /** Of sorted numbers, the one that this part of them does not exceed. */
+    /** Returns the percentile of sorted values; {@code part} is from 0 to 1. */
     static long percentile(long[] sorted, double part) {
         return sorted.length == 0 ? 0 : sorted[(int) Math.min(sorted.length - 1L, (long) (part * sorted.length))];
     }
 
-    /** One line for people who read no more. */
+    /** Returns a one-line summary. */
     String summary() {
         long[] recovery = recoveries(faults);
         return String.format(
                 Locale.ROOT,
-                "%d faults of %d kinds, %s operations (%.2f %% of unknown outcome), %s groups of keys judged, %s transactions"
-                        + " and %s reads by Hibernate, %d of them stale, recovery p50 %,d ms, p99 %,d ms, most %,d ms, %d leader changes, %d snapshots taken over, %d anomalies",
+                "%d faults of %d kinds, %s operations (%.2f %% of unknown outcome), %s key groups checked, %s transactions"
+                        + " and %s reads by Hibernate, %d of them stale, recovery p50 %,d ms, p99 %,d ms, max %,d ms, %d leader changes, %d snapshots installed, %d anomalies",
                 faults.size(),
                 faults.stream().map(Injected::kind).distinct().count(),
                 Text.count(operations.all()),
@@ -208,7 +208,7 @@ record Report(
 
     String markdown() {
         StringBuilder text = new StringBuilder("# Faults\n\n");
-        text.append(isGood() ? "All is well: " : "**Not well**: ")
+        text.append(isGood() ? "Passed: " : "**Failed**: ")
                 .append(summary())
                 .append(".\n\n");
         text.append("| | |\n|---|---|\n");
@@ -219,18 +219,18 @@ record Report(
         row(text, "operations", Text.count(operations.all()));
         row(text, "… done", Text.count(operations.ok()));
         row(text, "… done, condition did not hold", Text.count(operations.conditionFailed()));
-        row(text, "… known not to be done", Text.count(operations.notDone()));
+        row(text, "… failed without effect", Text.count(operations.notDone()));
         row(text, "… of unknown outcome", Text.count(operations.unknown()));
         operations.byKind().forEach((kind, count) -> row(text, "… " + kind, Text.count(count)));
-        row(text, "events heard of, gaps told", Text.count(events) + ", " + Text.count(gaps));
-        row(text, "transactions by Hibernate that wrote", Text.count(transactions.committed()));
+        row(text, "events received, gaps reported", Text.count(events) + ", " + Text.count(gaps));
+        row(text, "Hibernate write transactions", Text.count(transactions.committed()));
         row(text, "… reads", Text.count(transactions.reads()));
-        row(text, "… hits of its caches", Text.count(transactions.hits()));
+        row(text, "… cache hits", Text.count(transactions.hits()));
         row(text, "… stale reads", Text.count(transactions.stale()));
         text.append(
                 "\n## Faults by kind\n\nRecovery, in milliseconds: from the end of the fault until every process has"
                         + " answered a linearizable read.\n\n");
-        text.append("| fault | what | times | recovery p50 | p99 | most |\n|---|---|--:|--:|--:|--:|\n");
+        text.append("| fault | description | count | recovery p50 | p99 | max |\n|---|---|--:|--:|--:|--:|\n");
         byKind().forEach((kind, of) -> {
             long[] recovery = recoveries(of);
             text.append("| `").append(kind).append("` | ").append(says(kind)).append(" | ");
@@ -254,7 +254,7 @@ record Report(
                 .append(percentile(all, 1))
                 .append(" |\n");
         if (!growth.isEmpty()) {
-            text.append("\n## What grows\n\n| process | what | samples | first | last | an hour | in the later half |\n"
+            text.append("\n## Resource growth\n\n| process | resource | samples | first | last | per hour | in the second half |\n"
                     + "|---|---|--:|--:|--:|--:|--:|\n");
             for (Growth each : growth) {
                 text.append(String.format(

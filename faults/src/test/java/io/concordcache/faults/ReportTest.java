@@ -55,11 +55,11 @@ class ReportTest {
                 .contains("100 faults of 2 kinds")
                 .contains("1,075 operations")
                 .contains("60 transactions and 900 reads by Hibernate, 0 of them stale")
-                .contains("p50 51 ms, p99 100 ms, most 100 ms")
+                .contains("p50 51 ms, p99 100 ms, max 100 ms")
                 .contains("0 anomalies");
         assertThat(report(7).markdown())
                 .contains("| `kill-leader` | kill -9 of the leader | 50 | 52 | 100 | 100 |")
-                .contains("All is well");
+                .contains("Passed");
     }
 
     @Test
@@ -73,7 +73,7 @@ class ReportTest {
         assertThat(both.leases()).isEqualTo("1s, off");
         assertThat(both.and(both).leases()).isEqualTo("1s, off");
         assertThat(both.isGood()).isFalse();
-        assertThat(both.markdown()).contains("**Not well**").contains("key s3.1 is not");
+        assertThat(both.markdown()).contains("**Failed**").contains("key s3.1 is not");
     }
 
     @Test

@@ -19,16 +19,16 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** A cluster under load and faults from its start to its end, and what came of it. */
+/** One run of a cluster under load and faults, from startup to the report. */
 final class Run {
     private static final int WORKERS = 4;
     private static final long RECOVERY_SECONDS = Long.getLong("faults.patience", 30);
     private static final long EQUAL_SECONDS = 60;
-    /** What is asked for is answered, or not, within the time of an operation. */
+    /** Every operation has completed or timed out after this time. */
     private static final long ANSWERED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** What grows, as a process tells it; what is stored, in bytes. */
+    /** The resources that a process samples, in response order. Sizes are in bytes. */
     private static final List<String> SAMPLES = List.of(
             "heap after GC",
             "resident",
@@ -43,9 +43,9 @@ final class Run {
     private static final int HEAP_OF_LARGE_VALUES_MEGABYTES = 400;
 
     /**
-     * How much to run: it ends when so many faults and operations are reached, or after the time.
+     * The size of a run: it stops when both counts are reached, or at the time limit.
      *
-     * @param seconds at most
+     * @param seconds the time limit
      */
     record Amount(long seconds, int faults, long operations) {
         static Amount ofSeconds(long seconds) {
@@ -58,14 +58,14 @@ final class Run {
     }
 
     /**
-     * What to run.
+     * The parameters of a run.
      *
-     * @param rate operations per second asked for, of all callers together
-     * @param longestMillis most that a fault lasts, and {@code longestStopMillis} that a stop does now and then
-     * @param lease of all members
-     * @param samples whether to look at what grows
-     * @param applications how many have the cluster as Hibernate's second-level cache
-     * @param repeat the command for it, without the seed
+     * @param rate the target operations per second of all workers together
+     * @param longestMillis the maximum duration of a fault; {@code longestStopMillis} is that of a long SIGSTOP
+     * @param lease the read lease of all members
+     * @param samples whether to sample resource usage
+     * @param applications the number of Hibernate applications
+     * @param repeat the command that repeats the run, without the seed
      */
     record Settings(
             long seed,
@@ -174,7 +174,7 @@ final class Run {
         } finally {
             looking.shutdownNow();
             threads.shutdownNow();
-            applications.close(); // what is judged now must not go on
+            applications.close(); // the history must be complete before it is checked
             nodes.killAll();
             judge.judge(System.nanoTime() + 10 * Keys.GENERATION_NANOS);
             takeFindings();
@@ -213,7 +213,7 @@ final class Run {
         nodes.ask(id, "load " + WORKERS + " " + pause);
     }
 
-    /** Who does not answer may say in its log what it is doing. */
+    /** Requests a thread dump from each process, to diagnose hangs. */
     private void noteThreads() {
         nodes.all().stream()
                 .filter(nodes::isAlive)
@@ -285,7 +285,7 @@ final class Run {
         }
     }
 
-    /** Those that were started anew have no callers yet. */
+    /** Starts workers in restarted processes. */
     private void loadAgain(Set<String> loaded) {
         for (String id : nodes.all()) {
             if (!loaded.contains(nodes.session(id))) {
@@ -295,7 +295,7 @@ final class Run {
         }
     }
 
-    /** When the last process has answered a linearizable read. */
+    /** Waits until every process has served a linearizable read, and returns that time. */
     private long awaitRecovery(Fault fault) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(RECOVERY_SECONDS);
         List<CompletableFuture<String>> answers = nodes.all().stream()
@@ -336,7 +336,7 @@ final class Run {
                 });
     }
 
-    /** Keys that nobody uses any more. */
+    /** Destroys caches that are no longer used. */
     private void destroyOld() {
         long generation = Keys.generation(base, System.nanoTime()) - 2 * Keys.GENERATIONS_PER_EPOCH;
         for (long old = destroyedGeneration + 1; old < generation; old++) {
@@ -371,14 +371,14 @@ final class Run {
         }
     }
 
-    // The end
+    // Final checks
 
     private void end() {
         applications.close();
         for (String id : nodes.all()) {
             String said = nodes.ask(id, "stop");
             if (!said.equals("ok")) {
-                wrong("wrong", id, "its callers do not end: " + said);
+                wrong("wrong", id, "its workers did not stop: " + said);
             }
         }
         awaitEqual();
@@ -396,12 +396,12 @@ final class Run {
                     .distinct()
                     .toList();
             if (states.size() == 1 && states.get(0).matches("[0-9a-f]+ \\d+")) {
-                out.println("all members hold the same: " + states.get(0) + " entries");
+                out.println("all replicas are identical: " + states.get(0) + " entries");
                 return;
             }
             Injector.pause(200);
         } while (System.nanoTime() - deadline < 0);
-        wrong("wrong", "state", "members do not hold the same after " + EQUAL_SECONDS + " s: " + states);
+        wrong("wrong", "state", "replicas still differ after " + EQUAL_SECONDS + " s: " + states);
     }
 
     private void awaitHeard(String id) {

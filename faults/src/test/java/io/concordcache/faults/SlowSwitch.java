@@ -13,18 +13,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands in for the bridge that joins the hosts, until it ends: packets are late, overtake each other, or come twice. A
- * process, since not each kernel can do that ({@code netem}); without it packets go their old way, as fast as ever.
+ * Temporarily replaces the network bridge to delay, reorder and duplicate packets. It is a user-space process because
+ * not every kernel has {@code netem}.
  */
 final class SlowSwitch {
     private static final long PATIENCE_SECONDS = 60;
 
     /**
-     * How packets go from one host to another.
+     * The behaviour of one direction of a link.
      *
-     * @param least milliseconds that they take, drawn for each, and {@code most}
-     * @param twicePercent how many come two times
-     * @param inOrder whether none overtakes another
+     * @param least the minimum delay in milliseconds; each packet's delay is drawn between this and {@code most}
+     * @param twicePercent the percentage of duplicated packets
+     * @param inOrder whether packet order is preserved
      */
     record Link(int from, int to, int least, int most, double twicePercent, boolean inOrder) {
         private String word() {
@@ -44,7 +44,9 @@ final class SlowSwitch {
     private final Process process;
     private final BufferedReader said;
 
-    /** Takes over from the bridge for these hosts, with its program in a directory; links that are not named are fast. */
+    /**
+     * Takes over from the bridge for these hosts, with its script in {@code directory}. Unlisted links have no delay.
+     */
     SlowSwitch(Network network, List<Integer> hosts, List<Link> links, long seed, Path directory) throws IOException {
         this.network = network;
         this.hosts = List.copyOf(hosts);
@@ -58,7 +60,7 @@ final class SlowSwitch {
                 .start();
         said = process.inputReader(StandardCharsets.UTF_8);
         if (!"up".equals(line())) {
-            throw new IllegalStateException("the switch does not start: " + String.join(" ", command));
+            throw new IllegalStateException("the switch did not start: " + String.join(" ", command));
         }
         hosts.forEach(host -> network.passOn(host, false));
     }
@@ -73,10 +75,10 @@ final class SlowSwitch {
                 .join();
     }
 
-    /** The bridge has it again; says what happened to packets, when all have left. */
+    /** Restores the bridge, and returns packet statistics once the queues have drained. */
     String end() throws IOException {
         if (!process.isAlive()) {
-            throw new IllegalStateException("the switch ended by itself");
+            throw new IllegalStateException("the switch exited unexpectedly");
         }
         hosts.forEach(host -> network.passOn(host, true));
         process.getOutputStream().close();

@@ -2,7 +2,7 @@ package io.concordcache.faults;
 
 import java.util.Locale;
 
-/** How names and figures are written for people. */
+/** Formats names and numbers for reports. */
 final class Text {
     private Text() {}
 
@@ -15,7 +15,7 @@ final class Text {
         return String.format(Locale.ROOT, "%,d", number);
     }
 
-    /** For text and attributes of HTML. */
+    /** Escapes HTML text and attribute values. */
     static String html(String text) {
         return text.replace("&", "&amp;")
                 .replace("<", "&lt;")

@@ -8,11 +8,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * A run as one page to look at, that needs nothing else: a lane for each process with its operations per second, red where
- * they failed; faults as bands through all lanes; who led; what was wrong.
+ * Renders a run as a self-contained HTML page: one lane per process with its throughput and failures, faults as bands
+ * across all lanes, leader changes and anomalies.
  */
 final class Timeline {
-    /** Who led from when on, {@code null} nobody that is known. */
+    /** A leader change; {@code leader} is null if unknown. */
     record Lead(long atMillis, String leader) {}
 
     private static final int LEFT = 72;
@@ -64,14 +64,13 @@ final class Timeline {
         }
         axis(height - 36);
         anomalies(height - 40);
-        String title = report.isGood() ? "All is well" : "Not well: anomalies found";
+        String title = report.isGood() ? "Passed" : "Failed: anomalies found";
         return HEAD.replace("TITLE", title)
                 + "<h1 class=\"" + (report.isGood() ? "good" : "bad") + "\">" + title + "</h1>\n<p>"
                 + Text.html(report.summary())
                 + ".</p>\n<p class=\"key\"><i class=\"ok\"></i>operations per second that were"
-                + " answered <i class=\"no\"></i>known not to be done <i class=\"un\"></i>outcome unknown <i class=\"cut\"></i>a"
-                + " fault <i class=\"rec\"></i>until all answer again <i class=\"lead\"></i>a new leader. Point at anything to"
-                + " read what it is.</p>\n<div class=\"scroll\"><svg viewBox=\"0 0 " + (LEFT + WIDTH + 20) + " "
+                + " answered <i class=\"no\"></i>failed without effect <i class=\"un\"></i>outcome unknown <i class=\"cut\"></i>a"
+                + " fault <i class=\"rec\"></i>recovery <i class=\"lead\"></i>a new leader. Hover for details.</p>\n<div class=\"scroll\"><svg viewBox=\"0 0 " + (LEFT + WIDTH + 20) + " "
                 + height
                 + "\" role=\"img\" aria-label=\"operations of each process over time, with faults\">\n" + svg
                 + "</svg></div>\n" + table() + "</body></html>\n";
@@ -98,7 +97,7 @@ final class Timeline {
                 .append("</text>\n");
     }
 
-    /** Colours tell what is hurt: processes, links, clocks, disks, the group. */
+    /** Returns the colour class for what a fault affects: processes, links, clocks, disks or membership. */
     private static String colour(String kind) {
         return kind.matches("kill.*|stop.*|lag")
                 ? "process"

@@ -82,7 +82,7 @@ final class Together {
         return away(fault.at(), FailingDisk::stand, STAND_MILLIS + (long) (fault.strength() * STAND_MILLIS), true);
     }
 
-    /** What was acknowledged must be there when those are back who were away, and the leader is not. */
+    /** Acknowledged writes must survive when the stopped members return and the leader does not. */
     private Injected away(int at, Bad bad, long millis, boolean kills) throws IOException {
         String leader = injector.leader();
         List<String> others = new ArrayList<>(nodes.membersBut(leader));
@@ -107,7 +107,7 @@ final class Together {
         List<String> ended = new ArrayList<>(away);
         ended.addAll(kills ? followers : List.of());
         injector.restart(ended);
-        long healed = System.nanoTime(); // another leads now, and what the old one knows counts no more
+        long healed = System.nanoTime(); // another member leads now, so the old leader's log no longer matters
         CompletableFuture<String> back = nodes.start(leader);
         for (String id : nodes.membersBut(leader)) {
             recall(id, began);
@@ -116,14 +116,14 @@ final class Together {
         return new Injected(
                 String.join(" ", away) + ", " + String.join(" ", followers) + ", " + leader,
                 healed,
-                hit + " writes hit, " + (kills ? "then killed" : "it started again by itself"));
+                hit + " writes hit, " + (kills ? "then killed" : "it restarted itself"));
     }
 
-    /** Gives back its lease, so that nobody waits for it. */
+    /** Shuts a member down gracefully, which releases its lease. */
     private void end(String id) {
         String said = nodes.ask(id, "stop");
         if (!said.equals("ok")) {
-            throw new WrongException("the callers of " + id + " do not end: " + said);
+            throw new WrongException("the workers of " + id + " did not stop: " + said);
         }
         nodes.end(id);
     }
@@ -132,14 +132,14 @@ final class Together {
         return nodes.isAlive(id) && nodes.ask(id, command).startsWith("ok") ? "ok" : null;
     }
 
-    /** Reads what was written since then. */
+    /** Reads the keys written since this time. */
     private void recall(String id, long since) {
         Injector.await(id + " reads what was written before", RECALL_SECONDS, () -> ok(id, "recall " + since));
     }
 
-    // Most members at once
+    // Loss of a majority
 
-    /** Who is left has all that was acknowledged: the last is lost when nothing could be written without the others. */
+    /** The survivors have all acknowledged writes: the last member is lost only once every write needed them. */
     Injected loseMajority(String left) throws IOException {
         List<String> lost = new ArrayList<>(nodes.membersBut(left));
         int minority = (nodes.members().size() - 1) / 2;
@@ -153,9 +153,9 @@ final class Together {
         long began = System.nanoTime();
         List<String> with =
                 nodes.members().stream().filter(id -> !lost.contains(id)).toList();
-        // The one that has most of the log does it, and the others say so.
+        // Only the member with the longest log accepts the command.
         Injector.await(
-                with + " go on without " + lost,
+                with + " recover without " + lost,
                 RECALL_SECONDS,
                 () -> with.stream()
                         .map(id -> ok(id, "recover"))
@@ -202,7 +202,7 @@ final class Together {
 
     // Leases
 
-    /** It holds a lease, and the state of before, while it is given a snapshot. */
+    /** The member holds a lease and its old state while it receives a snapshot. */
     Injected snapshotUnderLease(String id, Fault fault) throws IOException {
         String leader = injector.leader();
         String cache = "grown-" + fault.number();
@@ -211,12 +211,12 @@ final class Together {
         int taken = nodes.logged(SNAPSHOT_TAKEN);
         boolean stops = fault.at() % 2 == 0;
         List<Injector.Link> links = Injector.links(List.of(id), nodes.membersBut(id));
-        injector.cut(links); // else what it needs may wait for it in its sockets
+        injector.cut(links); // otherwise the missing entries may be buffered in its sockets
         if (stops) {
             nodes.signal(id, "STOP");
         }
         boolean isShort = shorten(leader, id);
-        // Some wait for what was on its way when the fault began, so there are several.
+        // Several readers, because some block on requests that were in flight when the fault began.
         List<CompletableFuture<String>> reads = IntStream.range(0, READERS)
                 .mapToObj(i -> nodes.begin(id, "read " + READ_MILLIS + " " + i + " " + READERS))
                 .toList();
@@ -234,14 +234,14 @@ final class Together {
         return new Injected(
                 id,
                 healed,
-                (stops ? "cut off and stopped, " : "cut off, ")
-                        + (nodes.logged(SNAPSHOT_TAKEN) > taken ? "took a snapshot" : "took no snapshot")
-                        + (isShort ? "" : ", the log was not dropped in time")
+                (stops ? "partitioned and stopped, " : "partitioned, ")
+                        + (nodes.logged(SNAPSHOT_TAKEN) > taken ? "installed a snapshot" : "installed no snapshot")
+                        + (isShort ? "" : ", the log was not purged within the timeout")
                         + (grown.equals("ok") ? "" : ", " + grown)
                         + ", " + read + " reads");
     }
 
-    /** Writes until the leader's log does not have any more what a member needs, though nobody may be told that it is written. */
+    /** Writes until the leader has purged entries that the member needs, even if the writes cannot be acknowledged. */
     private boolean shorten(String leader, String without) {
         List<String> writers =
                 nodes.all().stream().filter(other -> !other.equals(without)).toList();
@@ -261,14 +261,14 @@ final class Together {
         return true;
     }
 
-    /** Asks anew once there is an answer. */
+    /** Sends the command again once the previous one has completed. */
     private void again(Map<String, CompletableFuture<String>> asked, String id, String command) {
         asked.compute(id + command, (key, last) -> last == null || last.isDone() ? nodes.begin(id, command) : last);
     }
 
     // Large values
 
-    /** One must catch up while large values are written and read. */
+    /** A member must catch up over throttled links while large values are written and read. */
     Injected narrow(String id, Fault fault) throws IOException {
         int mbits = MBITS.get(fault.at() % MBITS.size());
         int size = LARGE_BYTES + (int) (fault.strength() * (LARGEST_BYTES - LARGE_BYTES));
@@ -296,7 +296,7 @@ final class Together {
                 isAll ? "all" : id, System.nanoTime(), mbits + " Mbit/s, " + size + " bytes: " + missed + ", " + large);
     }
 
-    /** Of what a member sends and of what is sent to it; 0 for as wide as ever. */
+    /** Limits a member's bandwidth in both directions; 0 removes the limit. */
     private void width(String id, int mbits) {
         List<String> queue = mbits == 0
                 ? List.of("root")
@@ -315,7 +315,7 @@ final class Together {
 
     // Settings
 
-    /** Member by member the largest entry of the log becomes another, first a smaller one and then a larger. */
+    /** Changes the maximum log entry size member by member, first down and then up. */
     Injected limits() {
         long began = System.nanoTime();
         long healed = began;
@@ -344,9 +344,9 @@ final class Together {
 
     // Clients
 
-    /** Only followers fall silent for clients: their writes go on, from wherever they hear of changes. */
+    /** Partitions clients from all followers. Their writes must continue, whichever member serves their change feed. */
     Injected cutFeed() {
-        String heir = nodes.membersBut(injector.leader()).get(0); // clients stay where they were answered
+        String heir = nodes.membersBut(injector.leader()).get(0); // clients stick to the member that last responded
         Injector.await(heir + " leads", RECALL_SECONDS, () -> {
             String unused = nodes.ask(
                     nodes.clients().get(0), "transfer " + nodes.member(heir).id());
@@ -363,7 +363,7 @@ final class Together {
                     said.add(client);
                     if (System.nanoTime() - end >= 0) {
                         throw new WrongException(client + " cannot write " + (FEED_MILLIS + FEED_WRITE_MILLIS)
-                                + " ms after all members but the leader fell silent for it");
+                                + " ms after all members but the leader became unreachable");
                     }
                 }
             }

@@ -19,14 +19,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of the previous release under load that becomes one of this release, member by member, with ways back, changes
- * of the lead between the releases and snapshots taken over from one to the other; a client of each release all the while.
- * In the end the upgrade is finalized. All that members and clients answer is judged. The class paths of the releases come as properties {@code upgrade.*}.
+ * Tests a rolling upgrade from the previous release under load, with rollbacks, leadership transfers and snapshot
+ * installations between the releases, and one client of each release. Finalizes the upgrade at the end, and checks all
+ * responses. The system properties {@code upgrade.*} give the class paths.
  */
 final class Upgrade {
     private static final int WORKERS = 3;
     private static final int LAG_VALUES = 80;
-    private static final int LAG_BYTES = 200_000; // together more than three files of the log
+    private static final int LAG_BYTES = 200_000; // more than three log segments in total
     private static final long RECOVERY_SECONDS = 60;
     private static final long TRANSFER_SECONDS = 60;
     private static final long COMMAND_SECONDS = 60;
@@ -67,7 +67,7 @@ final class Upgrade {
         for (int i = 0; i < args.length; i += 2) {
             if (!options.containsKey(args[i]) || i + 1 == args.length || !args[i + 1].matches("[1-9]\\d{0,8}")) {
                 System.err.println(
-                        "faults/upgrade: " + args[i] + " is no option, or takes a number; see faults/upgrade --help");
+                        "faults/upgrade: " + args[i] + " is not an option, or needs a positive number; see faults/upgrade --help");
                 System.exit(2);
             }
             options.put(args[i], Long.parseLong(args[i + 1]));
@@ -105,12 +105,12 @@ final class Upgrade {
         Report.Operations total = counts.total();
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - base);
         if (total.answered() < seconds * LEAST_OPERATIONS_PER_SECOND) {
-            wrong("too little happened");
+            wrong("too few operations completed");
         }
         System.out.printf(
                 Locale.ROOT,
-                "%s: %,d operations, %,d of them unknown, in %d s; %d groups of keys judged%n",
-                wrong.isEmpty() ? "all is well" : "NOT WELL",
+                "%s: %,d operations, %,d of them unknown, in %d s; %d key groups checked%n",
+                wrong.isEmpty() ? "passed" : "FAILED",
                 total.all(),
                 total.unknown(),
                 seconds,
@@ -120,7 +120,7 @@ final class Upgrade {
 
     private void wrong(String what) {
         wrong.add(what);
-        System.out.println("  WRONG in '" + step + "': " + what);
+        System.out.println("  FAILED in '" + step + "': " + what);
     }
 
     private void steps() throws IOException {
@@ -145,26 +145,26 @@ final class Upgrade {
         String last = members.get(count - 1);
         lead(last);
         lag(first, false);
-        step(first + " is of this release, and took a snapshot of " + last + ", which is not");
+        step(first + " runs this release, and installed a snapshot from " + last + ", which runs the other");
         lead(first);
         step(first + " leads members of the previous release");
         checkFinalizeIsRefused();
         commandLines();
         lag(last, true);
-        step(last + " is of the previous release, and took a snapshot of " + first + ", which is not");
+        step(last + " runs the previous release, and installed a snapshot from " + first + ", which runs the other");
         restart(first, true, false);
-        step(first + " is of the previous release again, with what it wrote as one of this");
+        step(first + " was rolled back, with data written by this release");
         restart(first, false, true);
-        step(first + " is of this release again, killed and not ended before");
+        step(first + " was killed and upgraded again");
         for (String id : members.subList(1, count)) {
             restart(id, false, false);
-            step(id + " is of this release");
+            step(id + " runs this release");
         }
         String clusterId = awaitClusterId();
         commandLines();
         lead(last);
         restart(first, true, false);
-        step(first + " is of the previous release again, alone");
+        step(first + " is the only member rolled back");
         checkFinalizeIsRefused();
         lead(first);
         step("and leads members of this release");
@@ -189,11 +189,11 @@ final class Upgrade {
         String last = nodes.members().get(count - 1);
         lag(last, false);
         lead(last);
-        step(last + " took a snapshot of level " + level + ", and leads");
+        step(last + " installed a snapshot of level " + level + ", and leads");
         restart(second, false, true);
         step(second + " was killed, and has restarted");
         rollBackTooLate(first);
-        step(first + " is of this release again");
+        step(first + " runs this release again");
         awaitLateLoads("refused");
         checkClusterId(clusterId);
     }
@@ -256,7 +256,7 @@ final class Upgrade {
         for (String id : nodes.all()) {
             String said = nodes.ask(id, "stop");
             if (!said.equals("ok")) {
-                wrong("the callers of " + id + " do not end: " + said);
+                wrong("the workers of " + id + " did not stop: " + said);
             }
         }
         awaitEqual();
@@ -309,7 +309,7 @@ final class Upgrade {
                 counts.total().answered() - before,
                 name);
         if (!judge.findings().isEmpty()) {
-            throw new Injector.WrongException("what was read is wrong");
+            throw new Injector.WrongException("the history check failed");
         }
         awaitLevel();
     }
@@ -323,7 +323,7 @@ final class Upgrade {
             }
             Injector.pause(100);
         } while (System.nanoTime() - deadline < 0);
-        throw new Injector.WrongException("not within " + RECOVERY_SECONDS + " s: " + what);
+        throw new Injector.WrongException("timed out after " + RECOVERY_SECONDS + " s: " + what);
     }
 
     private void lead(String id) {
@@ -335,7 +335,7 @@ final class Upgrade {
                 return;
             }
         } while (System.nanoTime() - deadline < 0);
-        throw new Injector.WrongException(id + " does not take the lead");
+        throw new Injector.WrongException(id + " did not become leader");
     }
 
     private void restart(String id, boolean toPrevious, boolean kill) {
@@ -350,7 +350,7 @@ final class Upgrade {
         load(id);
     }
 
-    /** Away for so long that it needs a snapshot of the leader, and back as one of this release, or of the previous one. */
+    /** Stops a member until it needs a snapshot, then restarts it with the given release. */
     private void lag(String id, boolean toPrevious) throws IOException {
         int before = nodes.logged(SNAPSHOT_TAKEN);
         String unused = nodes.ask(id, "stop");
@@ -367,7 +367,7 @@ final class Upgrade {
         load(id);
         await(id + " answers", () -> said(id, "probe").equals("ok") ? "" : null);
         if (nodes.logged(SNAPSHOT_TAKEN) == before) {
-            wrong(id + " took no snapshot of the leader");
+            wrong(id + " installed no snapshot from the leader");
         }
     }
 
@@ -393,17 +393,17 @@ final class Upgrade {
     }
 
     private void awaitEqual() {
-        String state = await("all members hold the same", () -> {
+        String state = await("all replicas are identical", () -> {
             List<String> states = nodes.members().stream()
                     .map(id -> said(id, "hash"))
                     .distinct()
                     .toList();
             return states.size() == 1 && states.get(0).matches("[0-9a-f]+ \\d+") ? states.get(0) : null;
         });
-        System.out.println("all members hold the same: " + state + " entries");
+        System.out.println("all replicas are identical: " + state + " entries");
     }
 
-    /** The command line of each release does its work with the cluster as it is. */
+    /** Checks that each release's CLI works against the cluster in its current state. */
     private void commandLines() {
         String cache = "commands-" + System.nanoTime();
         Map<String, String> backups = new TreeMap<>();

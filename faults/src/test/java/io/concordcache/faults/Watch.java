@@ -11,17 +11,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a listener hears of each change of a key once and in order, unless it is told that it missed some. It hears from
- * the beginning of the cache, or of a key from the first change on.
+ * A listener that checks that each change of a key arrives exactly once and in order, unless a gap is reported. A key
+ * is checked from the first change received.
  */
 final class Watch implements ChangeListener {
-    /** How many findings are kept. */
+    /** The maximum number of findings kept. */
     private static final int MOST = 20;
 
     private static final long NOTHING = 0;
 
     private final String cache;
-    /** The version of each key that was heard of. */
+    /** The last version received for each key. */
     private final Map<Bytes, Long> versions = new HashMap<>();
 
     private final List<String> wrong = new ArrayList<>();
@@ -41,7 +41,7 @@ final class Watch implements ChangeListener {
     public synchronized void changed(Change change) {
         events++;
         if (change.stamp() < lastStamp) {
-            wrong(change + " came after one of stamp " + lastStamp);
+            wrong(change + " came after a change with timestamp " + lastStamp);
         }
         lastStamp = change.stamp();
         switch (change.kind()) {
@@ -50,7 +50,7 @@ final class Watch implements ChangeListener {
                 long before = version(change.before());
                 Long known = versions.put(change.key(), version(change.after()));
                 if (known != null && known != before) {
-                    wrong(change + " changed version " + before + ", but version " + known + " was heard of last");
+                    wrong(change + " changed version " + before + ", but version " + known + " was received last");
                 }
             }
         }
@@ -69,7 +69,7 @@ final class Watch implements ChangeListener {
         }
     }
 
-    /** What was found since this was called last. */
+    /** Returns and clears the findings. */
     synchronized List<String> takeWrong() {
         List<String> all = List.copyOf(wrong);
         wrong.clear();
@@ -84,7 +84,7 @@ final class Watch implements ChangeListener {
         return gaps;
     }
 
-    /** The version that each key should have by what was heard. */
+    /** Returns the last version received for each key. */
     synchronized Map<Bytes, Long> versions() {
         return new HashMap<>(versions);
     }

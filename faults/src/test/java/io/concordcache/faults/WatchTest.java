@@ -39,7 +39,7 @@ class WatchTest {
     void oneThatIsMissingIsNoticed() {
         change(Kind.CREATED, 0, 5, 5);
         change(Kind.UPDATED, 6, 7, 7);
-        assertThat(watch.takeWrong()).hasSize(1).first().asString().contains("version 5 was heard of last");
+        assertThat(watch.takeWrong()).hasSize(1).first().asString().contains("version 5 was received last");
         assertThat(watch.takeWrong()).isEmpty();
     }
 

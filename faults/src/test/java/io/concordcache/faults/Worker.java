@@ -36,29 +36,29 @@ import java.util.function.Supplier;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
 
-/** One caller: does what a {@link Mix} says at an even pace, one thing after the other, and keeps a {@link Journal}. */
+/** Executes the operations of a {@link Mix} sequentially at a fixed rate, and records them in a {@link Journal}. */
 final class Worker implements Runnable {
-    /** Most that a copy may be behind; what the checker is told too. */
+    /** The staleness bound of near-cache entries, which the checker also uses. */
     static final Duration COPY_AGE = Duration.ofSeconds(1);
 
     private static final long READ_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
-    /** A write takes no longer. */
+    /** The maximum duration of a write. */
     private static final long MOMENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final int COPIES = 1_000;
-    /** What begins that which only makes a value large. */
+    /** Separates a value from its padding. */
     private static final String PADDING = "~";
-    /** Only in one of so many generations the caches of several keys are cleared. */
+    /** Multi-key caches are cleared in one of this many generations. */
     private static final int CLEARS = 3;
 
-    /** What all workers of a process share. */
+    /** The state shared by all workers of a process. */
     record Place(Caches caches, Keys keys, boolean isClient, Path journals, long pauseNanos) {
         CacheStore store() {
             return caches.store();
         }
     }
 
-    /** What a reader remembers of a key: good while its revision is. */
+    /** A cached read, valid while the key's revision is unchanged. */
     private record Remembered(long revision, @Nullable Entry entry) {}
 
     /** Whether the last near read of a client was of level {@code session}. */
@@ -102,7 +102,7 @@ final class Worker implements Runnable {
                 LockSupport.parkNanos(next - now);
                 continue;
             }
-            // What was missed is not made up for: a burst after a fault would only hide how it goes on.
+            // Do not catch up on missed operations: a burst after a fault would distort the recovery.
             next = Math.max(next + place.pauseNanos, now - place.pauseNanos);
             turn(now);
             step(mix.next());
@@ -115,9 +115,9 @@ final class Worker implements Runnable {
         journal.close();
     }
 
-    // What callers do that a fault brings along
+    // One-off tasks during faults
 
-    /** Reads once what may have been written since this moment; says {@code ok}, or what could not be read. */
+    /** Reads every key that may have been written since this time; returns {@code ok}, or names the key that failed. */
     String recall(long sinceNanos) {
         for (Mix.Group group : List.of(Mix.Group.SINGLE, Mix.Group.NEAR, Mix.Group.LARGE)) {
             for (Key key : place.keys.since(group, sinceNanos, System.nanoTime())) {
@@ -131,7 +131,9 @@ final class Worker implements Runnable {
         return "ok";
     }
 
-    /** Reads what is written now and was a moment ago, again and again for so long: each so-manieth key from the first. */
+    /**
+     * Repeatedly reads current and recent keys for this duration, taking every {@code step}th key from {@code first}.
+     */
     String read(long millis, int first, int step) {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         int done = 0;
@@ -150,7 +152,7 @@ final class Worker implements Runnable {
         return "ok " + done;
     }
 
-    /** Writes so many values of this size, and reads each; says {@code ok} and how many were written and read. */
+    /** Writes and reads back values of this size; returns {@code ok} and the number that succeeded. */
     String writeLarge(int count, int size) {
         padding = PADDING + "x".repeat(size);
         int done = 0;
@@ -212,7 +214,7 @@ final class Worker implements Runnable {
         }
     }
 
-    /** The step did not come to an end that tells anything more. */
+    /** Aborts a step whose call failed. */
     private static final class NotNow extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -221,7 +223,7 @@ final class Worker implements Runnable {
         }
     }
 
-    /** What a call said; notes it if it did not say anything of use. */
+    /** Returns a call's result, or records its failure and throws {@link NotNow}. */
     private <T> T call(long began, Supplier<T> asked, Consumer<Long> ifUnknown) {
         try {
             return asked.get();
@@ -231,14 +233,14 @@ final class Worker implements Runnable {
             journal.notDone(began, System.nanoTime());
         } catch (RequestRejectedException | CacheRejectedException e) {
             journal.notDone(began, System.nanoTime());
-            if (padding.isEmpty() || !isTooLarge(e)) { // members may differ in what is too large
+            if (padding.isEmpty() || !isTooLarge(e)) { // members may have different size limits
                 journal.wrong("rejected: " + e.getMessage());
             }
         } catch (StoreException e) {
-            throw new IllegalStateException(e); // there are no others
+            throw new IllegalStateException(e); // no other subclasses exist
         } catch (RuntimeException e) {
             ifUnknown.accept(System.nanoTime());
-            journal.wrong("an exception that no caller expects: " + e + " at " + e.getStackTrace()[0]);
+            journal.wrong("unexpected exception: " + e + " at " + e.getStackTrace()[0]);
         }
         throw new NotNow();
     }
@@ -273,7 +275,7 @@ final class Worker implements Runnable {
         return new String(value.unwrap(), StandardCharsets.UTF_8);
     }
 
-    /** What a value says, without what makes it large. */
+    /** Returns a value without its padding. */
     private static String said(Bytes value) {
         String text = text(value);
         int end = text.indexOf(PADDING);
@@ -313,7 +315,10 @@ final class Worker implements Runnable {
         journal.notDone(ended, ended);
     }
 
-    /** As a near cache reads: what is remembered while it is good, and at a client in turn what its copies say. */
+    /**
+     * Reads like a near cache, reusing a result while its revision is valid. A client alternates this with session
+     * reads.
+     */
     private void near(Key key) {
         EntryReader reader = reader(key);
         Bytes bytes = bytes(key.name());
@@ -360,7 +365,7 @@ final class Worker implements Runnable {
         long began = ops.get(0).began();
         if (outcome.status() == Outcome.Status.LOCKED || outcome.status() == Outcome.Status.NO_CACHE) {
             journal.notDone(began, System.nanoTime());
-            journal.wrong("nobody locks or destroys, but this came to " + outcome.status() + ": " + ops.get(0));
+            journal.wrong("nothing is locked or destroyed, but the status was " + outcome.status() + ": " + ops.get(0));
             throw new NotNow();
         }
         return outcome;
@@ -408,7 +413,7 @@ final class Worker implements Runnable {
         journal.done(List.of(touch.ended(System.nanoTime(), outcome.held() ? Op.Outcome.OK : Op.Outcome.FAILED)));
     }
 
-    /** As an entry processor does it: reads, decides here, and writes if nobody else has meanwhile. */
+    /** Reads and then writes conditionally, like an entry processor. */
     private void increment(Key key) {
         Entry entry = read(key, ReadLevel.LINEARIZABLE);
         Condition when = entry == null ? Condition.ABSENT : new Condition.VersionIs(entry.version());

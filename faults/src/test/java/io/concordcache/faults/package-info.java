@@ -1,10 +1,10 @@
 /**
- * Runs real members and clients under faults, and judges what they saw.
+ * Injects faults into real members and clients, and checks their histories.
  *
- * <p>A {@link io.concordcache.faults.Plan} says what is injected, a {@link io.concordcache.faults.Mix} what is asked for;
- * both follow from a seed. Members and clients are processes in network namespaces ({@link io.concordcache.faults.Nodes});
- * each of their threads ({@link io.concordcache.faults.Worker}) writes a {@link io.concordcache.faults.Journal} of what it
- * asked and was told, and the {@link io.concordcache.faults.Judge} gives these, part by part, to the checker of histories.
- * Nothing here knows how the product keeps its promises.
+ * <p>A {@link io.concordcache.faults.Plan} generates the faults and a {@link io.concordcache.faults.Mix} the
+ * operations, both from a seed. Members and clients are processes in network namespaces
+ * ({@link io.concordcache.faults.Nodes}). Each {@link io.concordcache.faults.Worker} thread records its requests and
+ * responses in a {@link io.concordcache.faults.Journal}, and the {@link io.concordcache.faults.Judge} passes these to
+ * the history checker. The checks treat the product as a black box.
  */
 package io.concordcache.faults;

@@ -8,9 +8,9 @@ import manager.ClassLevelCacheConfigBlogManagerImpl;
 import manager.UsingDefaultCacheNameBlogManagerImpl;
 
 /**
- * Beans of the TCK from a container of Jakarta CDI. They are named here since they have no scope, so that no container finds
- * them. Their caches are created when they are needed, as the TCK expects: system property {@code
- * jcache.annotations.create-caches}.
+ * Provides the TCK's beans from a CDI container. They are listed explicitly because they have no scope and are not
+ * discovered. The system property {@code jcache.annotations.create-caches} creates their caches on demand, as the TCK
+ * expects.
  */
 public final class CdiBeanProvider implements BeanProvider {
     private final SeContainer container = SeContainerInitializer.newInstance()

@@ -21,9 +21,9 @@ import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
 /**
- * Before the TCK, starts what its caches are to be in, by the system property {@code tck.store}: {@code alone} (nothing),
- * {@code member} (two members of three; the provider under test is the third) or {@code client} (three members; the
- * provider is their client). The provider is configured by the system properties that its users have.
+ * Starts the cluster for the TCK, as selected by the system property {@code tck.store}: {@code alone} (none),
+ * {@code member} (two of three members; the provider under test is the third) or {@code client} (three members; the
+ * provider is their client). The provider is configured through its public system properties.
  */
 public final class TckCluster implements LauncherSessionListener {
     private final List<CompletableFuture<MemberStore>> running = new ArrayList<>();

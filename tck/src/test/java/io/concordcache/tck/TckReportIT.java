@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What the TCK's reports leave out: a test that excludes itself counts as passed there, and a wrong filter runs nothing.
- * Runs after the TCK, over its reports.
+ * Checks the TCK's reports for silent gaps: a test that excludes itself is reported as passed, and a wrong filter runs
+ * nothing.
  */
 class TckReportIT {
     private static final Path REPORTS = Path.of(System.getProperty("tck.reports"));
