@@ -457,17 +457,17 @@ final class Injector {
         return new Injected(
                 id,
                 healed,
-                error + " with " + ofThousand / 10.0 + " %: " + failed + " failed, started again "
+                error + " with " + ofThousand / 10.0 + " %: " + failed + " failed, restarted "
                         + (nodes.logged(STARTS_AGAIN) - starts) + " times");
     }
 
     private void writes(String id, String how) {
         Deque<String> answers = new ArrayDeque<>();
         try {
-            await(id + " writes when its disk is well again", WRITE_SECONDS, () -> {
+            await(id + " writes after its disk has recovered", WRITE_SECONDS, () -> {
                 String said = nodes.isAlive(id) ? nodes.ask(id, "fill 1 1") : "ended";
                 if (said.equals("ended")) {
-                    throw new WrongException(id + " ended when its disk failed");
+                    throw new WrongException(id + " exited when its disk failed");
                 }
                 if (!said.equals(answers.peekLast())) {
                     answers.add(said);
@@ -475,7 +475,7 @@ final class Injector {
                 return said.equals("ok") ? said : null;
             });
         } catch (WrongException e) {
-            throw new WrongException(e.getMessage() + "; " + how + "; it said " + answers);
+            throw new WrongException(e.getMessage() + "; " + how + "; responses: " + answers);
         }
     }
 
@@ -489,12 +489,12 @@ final class Injector {
         }
         Commands.run("mount", "-o", "remount,rw", nodes.disk(id).toString());
         if (!said.startsWith("refused ")) {
-            throw new WrongException(id + " did not refuse to start on a read-only disk; it said: " + said);
+            throw new WrongException(id + " did not refuse to start on a read-only disk; response: " + said);
         }
         return new Injected(id, restart(List.of(id)), said);
     }
 
-    /** It refuses to start, and is replaced; or it starts, and must have what the others have. */
+    /** The member must either refuse to start, and is then replaced, or start and converge with the others. */
     private Injected damaged(String id, String how) throws IOException {
         long began = System.nanoTime();
         String said = said(nodes.start(id));

@@ -15,10 +15,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What one caller asked and was told, in a file that outlives it. Before a write is sent it stands there with {@code >};
- * what came of it follows, as {@link Op}s or as {@code x BEGAN ENDED} if it was not done. So what stands at the end without
- * an answer, or is followed by {@code ?}, may have been done or not. {@code !} begins what must not happen. One line is
- * written at once, so only the last can be torn. For one thread.
+ * Records one worker's requests and responses in a file that survives a crash. A write is logged with {@code >} before
+ * it is sent. Its result follows as {@link Op}s, or as {@code x BEGAN ENDED} if it had no effect. A write followed by
+ * {@code ?} or by nothing has an unknown outcome. {@code !} marks a violation. Lines are written whole, so only the
+ * last can be torn. Not thread-safe.
  */
 final class Journal implements AutoCloseable {
     private final OutputStream out;
@@ -31,7 +31,7 @@ final class Journal implements AutoCloseable {
         }
     }
 
-    /** About to be sent. */
+    /** Records writes that are about to be sent. */
     void begins(List<Op> ops) {
         write(ops.stream().map(op -> ">" + op + "\n").collect(Collectors.joining()));
     }
@@ -69,22 +69,22 @@ final class Journal implements AutoCloseable {
         }
     }
 
-    /** What a reader of journals is told. */
+    /** Receives a journal's records. */
     interface Reader {
-        /** This may have been done, now or at any time; whoever asked has gone on, or ended. */
+        /** Receives a completed operation, or one whose outcome will remain unknown. */
         void operation(Op op);
 
         /**
-         * A call came to nothing that counts.
+         * Receives a failed call.
          *
-         * @param known whether it is sure that nothing was done
+         * @param known whether it certainly had no effect
          */
         void answered(boolean known, long began, long ended);
 
         void wrong(String what);
     }
 
-    /** Reads one journal bit by bit, while it is written. */
+    /** Reads a journal incrementally while it is being written. */
     static final class Tail {
         private final Path file;
         private final Reader reader;
@@ -96,7 +96,7 @@ final class Journal implements AutoCloseable {
             this.reader = reader;
         }
 
-        /** Tells the reader of all whole lines that are new. */
+        /** Passes all new complete lines to the reader. */
         void read() {
             byte[] news;
             try (InputStream in = Files.newInputStream(file)) {
@@ -134,7 +134,7 @@ final class Journal implements AutoCloseable {
             }
         }
 
-        /** Answers of these are not waited for any longer: they stay without. */
+        /** Stops waiting for the responses of these operations, and reports their outcome as unknown. */
         void giveUp(Predicate<Op> which) {
             List<Op> some = open.stream().filter(which).toList();
             some.forEach(reader::operation);

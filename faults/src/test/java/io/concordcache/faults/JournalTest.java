@@ -15,7 +15,7 @@ class JournalTest {
     @TempDir
     private Path directory;
 
-    /** Notes what it is told, a line each. */
+    /** Records each callback as a line. */
     private static final class Told implements Journal.Reader {
         private final List<String> lines = new ArrayList<>();
 

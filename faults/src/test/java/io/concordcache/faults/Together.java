@@ -16,25 +16,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Faults in which several things happen one after the other, each of which the cluster survives. For one thread. */
+/** Injects compound faults, whose individual steps the cluster must each survive. Not thread-safe. */
 final class Together {
     private static final int ALWAYS = 1_000;
     private static final long DISK_MILLIS = 300;
-    /** Longer than a leader waits for an answer to what it has sent. */
+    /** Longer than the leader's timeout for a follower's response. */
     private static final long STAND_MILLIS = 2_000;
 
     private static final long RECALL_SECONDS = 60;
     private static final String SNAPSHOT_TAKEN = "snapshot of the leader";
 
-    /** Of a state that takes a while to load. */
+    /** Enough entries to make a snapshot slow to load. */
     private static final int GROWN = 40_000;
 
     private static final int GROWN_BYTES = 50;
-    /** An entry of the log; no two fit into one file of it. */
+    /** The values in one log entry; two such entries do not fit into a segment. */
     private static final int BURST = 28;
 
     private static final int BURST_BYTES = 100_000;
-    /** Less than what is left at least of a long lease. */
+    /** Less than the minimum remaining time of a long lease. */
     private static final long SHORTEN_MILLIS = 9_000;
 
     private static final long LOOK_MILLIS = 250;
@@ -50,7 +50,7 @@ final class Together {
     private static final int NEAR_THE_LIMIT_BYTES = 2_900_000;
     private static final List<String> LIMITS = List.of("256KB", "4095KB");
 
-    /** Until a client must have given up a member that says nothing. */
+    /** The time within which a client must abandon an unresponsive member. */
     private static final long FEED_MILLIS = 4_000;
 
     private static final long FEED_WRITE_MILLIS = 4_000;
@@ -65,7 +65,7 @@ final class Together {
 
     // Two members at once, and then the leader
 
-    /** How a disk is bad, and for how long, before the leader is lost. */
+    /** Starts a disk fault. */
     private interface Bad {
         void begins(FailingDisk disk) throws IOException;
     }

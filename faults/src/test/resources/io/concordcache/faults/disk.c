@@ -1,6 +1,6 @@
 /*
- * Lets writes of a process fail, or those to its log wait: loaded before its libraries (LD_PRELOAD), for files below FAULTS_DISK_DIRECTORY, as the
- * file FAULTS_DISK_CONTROL says, which is read with each write and may change at any time.
+ * An LD_PRELOAD library that makes writes below FAULTS_DISK_DIRECTORY fail, or log writes hang. It checks the
+ * file FAULTS_DISK_CONTROL on each write, so the fault can change at any time.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -15,14 +15,14 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-#define LOG "/log_" /* what names of the log's files begin with */
+#define LOG "/log_" /* the prefix of log segment names */
 
 struct control {
-    int32_t error;       /* errno of what fails, 0 for no failures */
-    int32_t of_thousand; /* so many of thousand calls fail */
-    int32_t failed;      /* how many have failed, counted here */
-    int32_t stands;      /* while it is not 0, what is to be written to files of the log waits */
-    int32_t waited;      /* how many calls have waited, counted here */
+    int32_t error;       /* errno to inject; 0 for none */
+    int32_t of_thousand; /* failures per 1,000 calls */
+    int32_t failed;      /* output: number of failed calls */
+    int32_t stands;      /* log writes block while this is nonzero */
+    int32_t waited;      /* output: number of blocked calls */
 };
 
 static struct control *control;

@@ -1,11 +1,11 @@
-"""A switch that is slow: passes frames between interfaces late, in another order, or twice.
+"""A user-space switch that delays, reorders and duplicates frames.
 
 links.py SEED PORTS LINK…
 
-PORTS are names of interfaces, with commas. A LINK is FROM,TO,LEAST,MOST,TWICE,ORDER: what comes in by FROM leaves by TO
-between LEAST and MOST milliseconds later, TWICE per cent of it two times, and in the order in which it came if ORDER is
-"kept". What goes by no LINK leaves at once. Says "up" once it passes frames on, and ends with its input, when what waits
-has left; then it says how many frames were late, came twice, and were overtaken.
+PORTS are comma-separated interface names. A LINK is FROM,TO,LEAST,MOST,TWICE,ORDER: frames from FROM to TO are delayed by
+LEAST to MOST milliseconds, TWICE percent of them are duplicated, and their order is preserved if ORDER is
+"kept". Other frames are forwarded at once. Prints "up" when ready. When its input is closed, it drains the queue,
+prints how many frames were delayed, duplicated and reordered, and exits.
 """
 
 import heapq

@@ -36,7 +36,7 @@ public final class Application {
     private static final long LOAD_MILLIS = 30;
     /** Long enough to span an election. */
     private static final long SLOW_LOAD_MILLIS = 1_500;
-    /** One of so many loads is that slow. */
+    /** One in this many loads is that slow. */
     private static final int SLOW_LOADS = 2_000;
 
     private final Rows rows;

@@ -17,7 +17,7 @@ import javax.cache.integration.CompletionListenerFuture;
 /** The readers that call a cache directly. */
 final class CacheReaders {
     private static final Duration REFRESH_AFTER = Duration.ofMillis(300);
-    /** One of so many calls of {@code loadAll} replaces existing entries. */
+    /** One in this many calls of {@code loadAll} replaces existing entries. */
     private static final int RELOADS = 300;
 
     private final Context context;

@@ -29,11 +29,11 @@ public enum LoadPath {
     static final int ROWS = 8;
 
     /**
-     * What a reader is made of.
+     * The inputs for creating a reader.
      *
-     * @param name for its cache
+     * @param name the cache name
      * @param loader the slow read of a row's version from the database
-     * @param rows the database, for a reader that has more to do there
+     * @param rows the database, for readers that need direct access
      */
     record Context(CacheManager manager, String name, Function<Integer, Long> loader, Rows rows) {}
 

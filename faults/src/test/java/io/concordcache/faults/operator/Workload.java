@@ -113,7 +113,7 @@ final class Workload {
         return reply.isOk();
     }
 
-    /** Empty if unknown. A process that has served one cluster never serves another, so it is asked only until it tells. */
+    /** Returns empty if unknown. A process never changes its cluster, so the first known id is cached. */
     private String clusterId(Server server) {
         String id = clusterIds.getOrDefault(server, "");
         if (id.isEmpty()) {

@@ -21,11 +21,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
- * A process that does what it is asked: lines of {@code NUMBER COMMAND ARGUMENTS}, answered in any order by {@code NUMBER
- * ANSWER}. It ends with its input.
+ * A child process that reads lines of {@code NUMBER COMMAND ARGUMENTS} and responds, in any order, with {@code NUMBER
+ * ANSWER}. It exits when its input is closed.
  */
 public final class Child {
-    /** For an answer, and for the end of a process. */
+    /** The timeout for a response or for process exit. */
     private static final long PATIENCE_SECONDS = 60;
 
     private final Process process;
@@ -43,7 +43,7 @@ public final class Child {
         reader.start();
     }
 
-    /** Starts one, with these variables besides; what it writes as errors is added to the log. */
+    /** Starts a process with additional environment variables, and appends its stderr to the log. */
     public static Child start(List<String> command, Path log, Map<String, String> environment) {
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
@@ -55,7 +55,7 @@ public final class Child {
         }
     }
 
-    /** The other end, in the process itself: says {@code up}, and answers commands until there are no more. */
+    /** Runs in the child: prints {@code up}, and serves commands until the input is closed. */
     public static void answer(Function<String[], String> answers) throws IOException {
         System.out.println("0 up");
         ExecutorService threads = Executors.newCachedThreadPool();
@@ -67,7 +67,7 @@ public final class Child {
         }
     }
 
-    /** What a process says that does not come to {@link #answer}. */
+    /** Runs in the child: reports a failed start instead of calling {@link #answer}. */
     public static void refuse(String why) {
         System.out.println("0 refused " + why.replace('\n', ' '));
     }
@@ -82,17 +82,17 @@ public final class Child {
                 }
             }
         } catch (IOException e) {
-            // it ended
+            // the process exited
         }
         open.values().forEach(asked -> asked.complete("ended"));
     }
 
-    /** What it says first: {@code up}, {@code refused …} or {@code ended}. */
+    /** Returns the startup result: {@code up}, {@code refused …} or {@code ended}. */
     public CompletableFuture<String> first(long seconds) {
         return first.copy().orTimeout(seconds, TimeUnit.SECONDS);
     }
 
-    /** Asks; the answer is {@code ended} if the process ends before. */
+    /** Sends a command. The response is {@code ended} if the process exits first. */
     public CompletableFuture<String> begin(String command) {
         String number = String.valueOf(numbers.incrementAndGet());
         CompletableFuture<String> answer = new CompletableFuture<>();
@@ -104,12 +104,12 @@ public final class Child {
         return answer;
     }
 
-    /** Asks, and waits; {@code late} if there is no answer. */
+    /** Sends a command and returns the response, or {@code late} on timeout. */
     public String ask(String command) {
         return await(begin(command), PATIENCE_SECONDS);
     }
 
-    /** Waits for an answer; {@code late} if there is none. */
+    /** Returns the response, or {@code late} on timeout. */
     public static String await(CompletableFuture<String> asked, long seconds) {
         try {
             return asked.copy().orTimeout(seconds, TimeUnit.SECONDS).join();
@@ -129,7 +129,7 @@ public final class Child {
         Commands.run("kill", "-" + signal, String.valueOf(process.pid()));
     }
 
-    /** Lets it end by itself. */
+    /** Closes the process's input and waits for its graceful exit. */
     public void end() {
         to.close();
         awaitEnd();
@@ -139,7 +139,7 @@ public final class Child {
         killAll(List.of(this));
     }
 
-    /** Ends all at once. */
+    /** Kills all processes at once and waits for them to exit. */
     public static void killAll(Collection<Child> all) {
         all.forEach(each -> each.process.toHandle().destroyForcibly());
         all.forEach(Child::awaitEnd);

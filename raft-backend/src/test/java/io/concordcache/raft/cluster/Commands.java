@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Commands of the operating system, and whether there are those that faults need. */
+/** Runs operating system commands, and checks the prerequisites of fault tests. */
 public final class Commands {
     private Commands() {}
 
-    /** A machine or a user that cannot do what is asked. */
+    /** Signals a missing tool or privilege. */
     public static final class MissingException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -31,7 +31,7 @@ public final class Commands {
             }
             return said;
         } catch (IOException e) {
-            throw new MissingException("faults need the command " + command.get(0) + ": " + e.getMessage());
+            throw new MissingException("fault tests need the command " + command.get(0) + ": " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
@@ -42,7 +42,7 @@ public final class Commands {
         return run(List.of(command));
     }
 
-    /** That all tools are there, and may be used; says in one line what is missing. */
+    /** Checks that all required tools are installed, and that the user is root on Linux. */
     public static void check() {
         List<String> missing = new ArrayList<>();
         for (String tool : List.of("ip", "tc", "iptables", "mount", "umount", "kill", "python3", "gcc")) {
@@ -56,14 +56,14 @@ public final class Commands {
         if (!missing.isEmpty()) {
             throw new MissingException(
                     "missing: " + String.join(", ", missing)
-                            + "; faults need them all (Debian: apt-get install iproute2 iptables mount procps python3 gcc libc6-dev)");
+                            + "; required by fault tests (Debian: apt-get install iproute2 iptables mount procps python3 gcc libc6-dev)");
         }
         try {
             if (!Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)) {
-                throw new MissingException("faults cut networks and mount disks, and so need root");
+                throw new MissingException("fault tests need root to partition networks and mount disks");
             }
         } catch (IOException | UnsupportedOperationException e) {
-            throw new MissingException("faults need Linux: " + e.getMessage());
+            throw new MissingException("fault tests need Linux: " + e.getMessage());
         }
     }
 }

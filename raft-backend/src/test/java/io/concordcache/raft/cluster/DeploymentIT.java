@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** All instances are replaced, one after the other, as a platform for containers does it: empty disks, new addresses. */
+/** A rolling replacement of all instances, as on a container platform: with empty disks and new addresses. */
 @Timeout(3600)
 @Tag("long")
 class DeploymentIT extends FaultsFixture {
@@ -90,7 +90,7 @@ class DeploymentIT extends FaultsFixture {
         reads.join();
         Collections.sort(gaps);
         System.out.println(gaps.size() + " instances were replaced, with " + acknowledged.get()
-                + " writes; longest time without one for each of them: median " + gaps.get(gaps.size() / 2)
+                + " writes; longest write gap per replacement: median " + gaps.get(gaps.size() / 2)
                 + " ms, 90 % " + gaps.get(gaps.size() * 9 / 10) + " ms, at most " + gaps.get(gaps.size() - 1) + " ms");
         assertThat(Integer.parseInt(cluster.node("m1").ask("get k LINEARIZABLE")))
                 .isGreaterThanOrEqualTo(acknowledged.get());

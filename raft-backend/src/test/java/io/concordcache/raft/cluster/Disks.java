@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Directories of members, and small disks in memory for them, which need root and {@code mount}. */
+/** Deletes member directories and mounts small tmpfs disks. Mounting needs root and {@code mount}. */
 public final class Disks {
     private Disks() {}
 
-    /** Mounts one of a size, as {@code mount} takes it, over a directory. */
+    /** Mounts a tmpfs over a directory; {@code size} is in the syntax of {@code mount}. */
     public static void mount(Path directory, String size) {
         Commands.run("mount", "-t", "tmpfs", "-o", "size=" + size, "tmpfs", directory.toString());
     }
@@ -19,7 +19,7 @@ public final class Disks {
         Commands.run("umount", directory.toString());
     }
 
-    /** Deletes a directory with all that is in it, if it is there. */
+    /** Deletes a directory recursively, if it exists. */
     public static void delete(Path tree) throws IOException {
         if (!Files.exists(tree)) {
             return;

@@ -66,7 +66,7 @@ class ElectionTimeoutIT {
                     .pollInSameThread()
                     .until(() -> writer.ask(command).equals("ok"));
         }
-        // A GC of the fill must not lengthen the pauses.
+        // Collect the garbage of the fill now, so that it does not lengthen the pauses.
         String leader = cluster.leader();
         for (String follower : cluster.others(leader)) {
             cluster.put(follower, "filled", follower);
@@ -75,7 +75,7 @@ class ElectionTimeoutIT {
         assertThat(cluster.node(leader).ask("gc")).isEqualTo("ok");
     }
 
-    /** The leader, then both followers; twice. */
+    /** Pauses the leader and then both followers, twice. */
     private static void pauseInTurn(Processes cluster) {
         for (int round = 0; round < 2; round++) {
             pause(cluster, List.of(cluster.leader()));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** For each test three members m1, m2 and m3, each a process on a host of its own, and a host m4 without one. */
+/** Starts members m1, m2 and m3 for each test, each as a process on its own host. Host m4 is spare. */
 @Tag("system")
 abstract class FaultsFixture {
     static final long OPERATION_TIMEOUT = 2000;

@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Faults of processes and networks: members are processes in network namespaces. */
+/** Process and network faults, with members running in network namespaces. */
 @Timeout(240)
 class FaultsIT extends FaultsFixture {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** Writes 1, 2, 3 … to a key of its own by one member until stopped; knows what was acknowledged, and when. */
+    /** Writes 1, 2, 3 … to its own key through one member until closed, and tracks the acknowledgements. */
     private final class Load implements AutoCloseable {
         private final AtomicBoolean stop = new AtomicBoolean();
         private final AtomicInteger acknowledged = new AtomicInteger();
@@ -88,7 +88,7 @@ class FaultsIT extends FaultsFixture {
 
     // Reads
 
-    /** Reads on the old leader, cut off, while the others go on; returns stale values of reads of this level. */
+    /** Reads from a partitioned leader while the others accept writes; returns the stale reads. */
     private List<String> readOnCutOffLeader(String level, int cuts) {
         List<String> stale = new ArrayList<>();
         AtomicInteger served = new AtomicInteger();
@@ -132,7 +132,7 @@ class FaultsIT extends FaultsFixture {
                     .until(() -> cluster.node(old)
                             .ask("get " + key + " LINEARIZABLE")
                             .equals("" + last.get()));
-            System.out.println("longest until the old leader served again after the cut, ms: "
+            System.out.println("time until the old leader served again after the partition, ms: "
                     + (System.nanoTime() - healed) / 1_000_000);
         }
         return stale;
@@ -144,7 +144,7 @@ class FaultsIT extends FaultsFixture {
                 .isEmpty();
     }
 
-    /** The canary: a read of level SESSION is one that passes no barrier. */
+    /** Canary: {@code SESSION} reads skip the read barrier. */
     @Test
     void withoutTheBarrierItWould() {
         assertThat(readOnCutOffLeader("SESSION", 1)).isNotEmpty();
@@ -207,7 +207,7 @@ class FaultsIT extends FaultsFixture {
             }
         }
         awaitEqualReplicas(ids);
-        System.out.println("longest time without an acknowledged write at a planned hand-over, ms: " + gaps);
+        System.out.println("longest time without an acknowledged write at a leadership transfer, ms: " + gaps);
     }
 
     @Test
@@ -297,7 +297,7 @@ class FaultsIT extends FaultsFixture {
         assertThat(sure).containsOnlyKeys("m1", "m2", "m3", "m4");
     }
 
-    // Narrow links
+    // Throttled links
 
     private void narrow(String host, String rate) {
         List<String> command = new ArrayList<>(network.in(host));
@@ -306,7 +306,7 @@ class FaultsIT extends FaultsFixture {
         Commands.run(command);
     }
 
-    /** One value takes longer than the answer to a small request may. */
+    /** Transferring one value takes longer than the timeout for a small request. */
     @Test
     void largeValuesReachAMemberBehindANarrowLink() {
         String leader = cluster.leader();
@@ -342,7 +342,7 @@ class FaultsIT extends FaultsFixture {
         String lags = cluster.others(cluster.leader()).get(0);
         String goesOn = cluster.others(lags).get(0);
         cluster.node(lags).kill();
-        assertThat(cluster.node(goesOn).ask("fill 5000 5000")).isEqualTo("ok"); // several segments of the log
+        assertThat(cluster.node(goesOn).ask("fill 5000 5000")).isEqualTo("ok"); // several log segments
         assertThat(cluster.startAndWait("member", lags, members)).isEqualTo("up");
         awaitEqualReplicas(ids);
         assertThat(cluster.logOf(lags).contains("snapshot of the leader")).isTrue();
@@ -383,7 +383,7 @@ class FaultsIT extends FaultsFixture {
         }
     }
 
-    /** Until nothing more goes in, again and again: what is freed meanwhile is taken too. */
+    /** Writes until the disk is full. */
     private static void fill(Path ballast) {
         byte[] block = new byte[1 << 16];
         try (var out = Files.newOutputStream(ballast)) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Reads by lease of real processes that are stopped, cut off and killed: all of them, and the writes, are linearizable. */
+/** Lease reads and writes stay linearizable while member processes are paused, partitioned and killed. */
 @Timeout(600)
 class LeaseFaultsIT extends FaultsFixture {
     private static final long ROUND_MILLIS = 8000;
@@ -37,7 +37,7 @@ class LeaseFaultsIT extends FaultsFixture {
         ids.forEach(id -> cluster.put(id, id, "0"));
     }
 
-    /** What all members saw of the registers, one for each member that writes. */
+    /** All members' observations of the registers. Each member writes one register. */
     private final class History {
         private final Map<String, List<Register>> registers = new TreeMap<>();
         private final Map<String, Long> reads = new TreeMap<>();
@@ -89,7 +89,7 @@ class LeaseFaultsIT extends FaultsFixture {
                     .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         }
 
-        /** By a checker that knows no more than reads and writes. Of what a killed member wrote only reads tell. */
+        /** Runs the generic history checker. A killed member's writes are inferred from the reads that saw them. */
         Verdict verdict() {
             List<Op> all = new ArrayList<>(ops);
             for (String key : writersKilled) {
@@ -162,13 +162,13 @@ class LeaseFaultsIT extends FaultsFixture {
         assertThat(history.violations()).isEmpty();
         assertThat(history.verdict()).isEqualTo(Verdict.OK);
         assertThat(history.reads).containsOnlyKeys(ids);
-        // Those that ask a quorum take about as long as a write.
+        // Quorum reads are about as slow as writes, so this shows that leases were used.
         assertThat(history.reads.values().stream().mapToLong(Long::longValue).sum())
                 .isGreaterThan(30 * history.writes);
         assertThat(history.writes).isPositive();
     }
 
-    /** The canary: a replica read without a lease, by a member that slept. */
+    /** Canary: a paused member reads its replica without a lease. */
     @Test
     void withoutALeaseTheyWouldNotBe() throws Exception {
         History history = new History();
@@ -182,7 +182,7 @@ class LeaseFaultsIT extends FaultsFixture {
         System.out.println(history.verdict());
     }
 
-    /** The shortest of three times: a busy machine delays writes too. */
+    /** Takes the best of three attempts, since a busy machine also delays writes. */
     @Test
     void aMemberThatIsGoneDelaysWritesNoLongerThanItsLease() throws Exception {
         Duration bound = Duration.ofMillis(1500);
@@ -190,7 +190,7 @@ class LeaseFaultsIT extends FaultsFixture {
         for (int i = 1; i <= 3 && shortest.compareTo(bound) >= 0; i++) {
             String gone = cluster.others(cluster.leader()).get(0);
             String stays = cluster.others(gone).get(0);
-            // It is read until now, so it has a lease.
+            // Reading until now ensures that it holds a lease.
             assertThat(cluster.node(gone).ask("reads x 1500 LINEARIZABLE")).isNotEqualTo("ended");
             cluster.node(gone).kill();
             long began = System.nanoTime();

@@ -38,7 +38,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** One member or client in a process of its own, which does what it is asked as a {@link Child}. */
+/** A member or client process that executes commands as a {@link Child}. */
 final class MemberMain {
     private final CacheStore store;
     private long cache;
@@ -77,12 +77,12 @@ final class MemberMain {
         MemberSettings s = MemberSettings.member(
                 Durability.DISK, directory, new ClusterSettings(self, members, role.equals("join")));
         return MemberStore.start(Changed.with(
-                s.with(Security.PLAINTEXT), // in a network of its own
+                s.with(Security.PLAINTEXT), // the network is isolated
                 Map.of(
                         "operationTimeout",
                         timeout,
                         "snapshots.entries",
-                        1000L))); // so that one that lags needs a snapshot
+                        1000L))); // so that a lagging member needs a snapshot
     }
 
     private static Bytes bytes(String text) {
@@ -131,7 +131,7 @@ final class MemberMain {
                     store.close();
                     yield "ok";
                 }
-                default -> "what is " + words[1];
+                default -> "unknown command " + words[1];
             };
         } catch (OutcomeUnknownException e) {
             return "unknown " + e.getMessage();
@@ -142,7 +142,7 @@ final class MemberMain {
         }
     }
 
-    /** What a reader that may keep copies finds, and whether it was a copy; for one thread. */
+    /** Reads through a near cache, and reports whether it was a hit. Not thread-safe. */
     private String near(String key, ReadLevel level, long boundMillis) {
         if (near == null) {
             near = store.reader(cache(), new NearBounds(100, Duration.ofMillis(boundMillis)));
@@ -173,7 +173,7 @@ final class MemberMain {
         return "ok";
     }
 
-    /** Writes so many numbered keys with empty values, in one command. */
+    /** Writes numbered keys with empty values in one command. */
     private String batch(int from, int count) {
         long id = cache();
         Mutation put = new Mutation.Put(Bytes.EMPTY, Expiry.ETERNAL);
@@ -185,7 +185,7 @@ final class MemberMain {
         return "ok";
     }
 
-    /** Writes growing numbers to a key for a while: those that were acknowledged, and when. */
+    /** Writes increasing numbers to a key for this duration; returns the {@link Register} of the writes. */
     private String writes(String key, int first, long millis) {
         Register register = new Register();
         long end = System.nanoTime() + millis * 1_000_000;
@@ -196,13 +196,13 @@ final class MemberMain {
                     register.saw(i, began, System.nanoTime());
                 }
             } catch (StoreException e) {
-                register.saw(i, began, Long.MAX_VALUE); // it may have been applied: nobody knows
+                register.saw(i, began, Long.MAX_VALUE); // the outcome is unknown
             }
         }
         return register.toString();
     }
 
-    /** A key that is read again and again, as a near cache does it: what was read is good while its revision is. */
+    /** Caches one key like a near cache: the entry is reused while its revision is valid. */
     private static final class Remembering {
         private final EntryReader reader;
         private final Bytes key;
@@ -216,7 +216,7 @@ final class MemberMain {
 
         Entry get(ReadLevel level) {
             if (entry == null || !reader.isAt(key, revision, entry.expiresAtMillis(), level)) {
-                entry = null; // if the read fails
+                entry = null; // in case the read fails
                 revision = reader.revision(key);
                 entry = reader.get(key, level);
             }
@@ -224,7 +224,7 @@ final class MemberMain {
         }
     }
 
-    /** Reads keys in turn for a while: what was seen of each, and when. */
+    /** Reads the keys in turn for this duration; returns a {@link Register} for each. */
     private String reads(String[] keys, long millis, ReadLevel level) {
         Register[] registers = new Register[keys.length];
         Remembering[] remembered = new Remembering[keys.length];
@@ -241,7 +241,7 @@ final class MemberMain {
                     Entry entry = remembered[i].get(level);
                     registers[i].saw(entry == null ? 0 : Integer.parseInt(text(entry)), began, System.nanoTime());
                 } catch (StoreException e) {
-                    // not read
+                    // failed reads are not recorded
                 }
             }
         }

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A client that is cut off, by itself or with a member, serves no copy that was overwritten longer ago than the bound. */
+/** A client's near cache keeps its staleness bound when the client or its member is partitioned. */
 @Timeout(240)
 class NearFaultsIT extends FaultsFixture {
     private static final long BOUND_MILLIS = 1000;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** When each number was acknowledged, as the test heard of it: that is later. */
+    /** Writes increasing numbers, and records when the test received each acknowledgement. */
     private final class Writer implements AutoCloseable {
         private final List<Long> acknowledged = new CopyOnWriteArrayList<>();
         private final AtomicBoolean stop = new AtomicBoolean();
@@ -29,7 +29,7 @@ class NearFaultsIT extends FaultsFixture {
 
         private final IntSupplier copies;
 
-        /** @param copies how many copies were read so far */
+        /** @param copies the number of near-cache hits so far */
         Writer(String by, IntSupplier copies) {
             this.copies = copies;
             cluster.put(by, "k", "0");
@@ -46,7 +46,9 @@ class NearFaultsIT extends FaultsFixture {
             thread.start();
         }
 
-        /** Not so often that there is never a copy, however slow the machine is; nor for ever, for copies may end. */
+        /**
+         * Waits for a hit between writes, so that slow machines get hits too. The wait is bounded, since hits may stop.
+         */
         private void awaitCopy() {
             int before = copies.getAsInt();
             long latest = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(500);
@@ -55,7 +57,7 @@ class NearFaultsIT extends FaultsFixture {
                     .until(() -> copies.getAsInt() > before || System.nanoTime() - latest > 0);
         }
 
-        /** Since when, before this moment, another number was there; negative if none was. */
+        /** Returns how long this number had been overwritten at this time; negative if it had not. */
         long overwrittenFor(int number, long nanos) {
             return number + 1 < acknowledged.size() ? nanos - acknowledged.get(number + 1) : -1;
         }
@@ -67,7 +69,7 @@ class NearFaultsIT extends FaultsFixture {
         }
     }
 
-    /** Reads at the client meanwhile; returns for how many milliseconds each copy was overwritten when it was asked for. */
+    /** Reads at the client during a partition; returns the staleness of each near-cache hit in milliseconds. */
     private List<Long> agesOfCopies(String client, String cutOff, String writes, long boundMillis) throws Exception {
         AtomicBoolean stop = new AtomicBoolean();
         List<Integer> numbers = new CopyOnWriteArrayList<>();
@@ -99,7 +101,7 @@ class NearFaultsIT extends FaultsFixture {
             for (int i = 0; i < times.size(); i++) {
                 ages.add(writer.overwrittenFor(numbers.get(i), times.get(i)) / 1_000_000);
             }
-            System.out.println("copies served: " + ages.size() + ", the oldest overwritten for ms: "
+            System.out.println("near-cache hits: " + ages.size() + ", maximum staleness in ms: "
                     + ages.stream().mapToLong(Long::longValue).max().orElse(-1));
             return ages;
         }
@@ -111,18 +113,18 @@ class NearFaultsIT extends FaultsFixture {
         assertThat(agesOfCopies("m4", "m4", "m1", BOUND_MILLIS)).allMatch(age -> age <= BOUND_MILLIS);
     }
 
-    /** The canary: the bound of the copies is another than that which is checked. */
+    /** Canary: the near cache uses a larger bound than the one checked. */
     @Test
     void withAnotherBoundItWould() throws Exception {
         assertThat(cluster.startAndWait("client", "m4", members)).isEqualTo("up");
         boolean caught = false;
-        for (int cut = 0; cut < 5 && !caught; cut++) { // a feed that ends at once takes its copies with it
+        for (int cut = 0; cut < 5 && !caught; cut++) { // if the feed closes at once, the near cache is cleared
             caught = agesOfCopies("m4", "m4", "m1", 3_600_000).stream().anyMatch(age -> age > BOUND_MILLIS);
         }
         assertThat(caught).isTrue();
     }
 
-    /** The feed lives, but whoever sends it does not hear of the writes. */
+    /** The change feed stays connected, but its member does not receive the writes. */
     @Test
     @Tag("long")
     void aClientOfAMemberThatIsCutOffServesNoCopyBeyondItsBound() throws Exception {
@@ -134,7 +136,7 @@ class NearFaultsIT extends FaultsFixture {
         assertThat(agesOfCopies("m4", cutOff, writes, BOUND_MILLIS)).allMatch(age -> age <= BOUND_MILLIS);
     }
 
-    /** A write of a client waits until the client has heard of it, and must not wait for one that tells nothing. */
+    /** A client's write waits for its change to arrive, but must not hang on an unresponsive feed. */
     @Test
     void aClientWhoseChangesComeFromASilentMemberGoesOnWriting() {
         String silent = cluster.others(cluster.leader()).get(0);

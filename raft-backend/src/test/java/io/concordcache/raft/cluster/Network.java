@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A network of its own for members: a namespace for each, joined by a bridge in one more, so that links can be cut. Needs
- * root and {@code ip}; what a killed run left is removed by the next.
+ * An isolated network whose links can be cut: one namespace per host, joined by a bridge in another namespace. Needs
+ * root and {@code ip}. Removes the leftovers of killed runs.
  */
 public final class Network implements AutoCloseable {
     private static final String PREFIX = "concord-test-";
@@ -19,7 +19,7 @@ public final class Network implements AutoCloseable {
     private final String name = PREFIX + ProcessHandle.current().pid() + "-";
     private final List<String> hosts = new ArrayList<>();
 
-    /** Makes the network with hosts m1, m2, …. */
+    /** Creates the network with hosts m1, m2, …. */
     public Network(int count) {
         removeLeftovers();
         namespace("bridge");
@@ -61,7 +61,7 @@ public final class Network implements AutoCloseable {
         return new Member("m" + number, address(number), PORT);
     }
 
-    /** What a command must begin with to run on a host. */
+    /** Returns the prefix that runs a command on a host. */
     List<String> in(String host) {
         return List.of("ip", "netns", "exec", name + host);
     }
@@ -70,12 +70,12 @@ public final class Network implements AutoCloseable {
         return in("m" + number);
     }
 
-    /** What a command must begin with to run where all links meet, each at an interface that is named m1, m2, …. */
+    /** Returns the prefix that runs a command in the bridge's namespace, whose interfaces are named m1, m2, …. */
     public List<String> inTheMiddle() {
         return in("bridge");
     }
 
-    /** Whether what a host sends, and what is sent to it, is passed on; if not, somebody else may do it. */
+    /** Attaches a host to the bridge, or detaches it so that another process can forward its packets. */
     public void passOn(int host, boolean on) {
         List<String> arguments = new ArrayList<>(List.of("-n", name + "bridge", "link", "set", "m" + host));
         arguments.addAll(on ? List.of("master", "br0") : List.of("nomaster"));
@@ -90,12 +90,12 @@ public final class Network implements AutoCloseable {
         ip("-n", name + "bridge", "link", "set", host, "up");
     }
 
-    /** What one host sends to another is lost from now on: it goes to an address of the link that nobody has. */
+    /** Drops packets in one direction, by sending them to an unused MAC address. */
     public void cut(int from, int to) {
         neighbour(from, "replace", address(to), "lladdr", NOBODY, "nud", "permanent");
     }
 
-    /** Also if it is whole: two faults may have cut it, and the first to end healed it. */
+    /** Restores one direction. Idempotent, since overlapping faults may heal the same link. */
     public void heal(int from, int to) {
         cut(from, to);
         neighbour(from, "del", address(to));
@@ -129,7 +129,7 @@ public final class Network implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new IllegalStateException(
-                    "these tests cut networks, which needs root and the command ip (package iproute2)", e);
+                    "these tests partition networks, which needs root and the command ip (package iproute2)", e);
         }
     }
 

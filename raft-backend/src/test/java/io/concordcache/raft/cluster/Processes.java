@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Members and clients as processes, each in its own network namespace; all end with it. */
+/** Runs members and clients as processes, each in its own network namespace. Closing it kills them. */
 final class Processes implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 60;
 
@@ -24,7 +24,7 @@ final class Processes implements AutoCloseable {
     private final Map<String, Child> nodes = new TreeMap<>();
     private String heap = "256m";
 
-    /** Their logs go to a directory that stays, for whoever must find out what happened. */
+    /** @param logs a directory that is kept for diagnosis */
     Processes(Path parent, Path logs, Network network, List<Member> members, long timeoutMillis) {
         this.parent = parent;
         this.logs = logs;
@@ -38,7 +38,7 @@ final class Processes implements AutoCloseable {
         heap = size;
     }
 
-    /** Writes a value that nobody else writes meanwhile: again, if it is not known whether it was written. */
+    /** Writes a value, retrying until it is acknowledged. The key must have no concurrent writers. */
     void put(String by, String key, String value) {
         Child node = node(by);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
@@ -87,7 +87,7 @@ final class Processes implements AutoCloseable {
         return startAndWaitAt(id, role, id, list);
     }
 
-    /** As {@link #startAndWait}, on the host of another. */
+    /** Like {@link #startAndWait}, but on the given host. */
     String startAndWaitAt(String host, String role, String id, List<Member> list) {
         return startAt(host, role, id, list).first(3 * PATIENCE_SECONDS).join();
     }
@@ -100,7 +100,7 @@ final class Processes implements AutoCloseable {
         return nodes.get(id);
     }
 
-    /** The leader as the members that run say; waits until one is known. */
+    /** Waits until a running process reports a leader, and returns it. */
     String leader() {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (System.nanoTime() < deadline) {

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What one thread saw of a register that only grows. Calls in a row that saw the same are one: the first that ended binds
- * others most, the last that began is bound most. Times are those of the machine's monotonic clock, so those of several
- * processes compare.
+ * One thread's observations of a monotonically increasing register. Consecutive calls with the same value form a run,
+ * which keeps only the strictest constraints: the first end time and the last start time. Times come from the machine's
+ * monotonic clock, so they are comparable across processes.
  */
 final class Register {
     private final List<long[]> runs = new ArrayList<>();
     private long calls;
 
-    /** A call between these times saw, or wrote, this. */
+    /** Records a call that read or wrote this value in this interval. */
     void saw(long value, long began, long ended) {
         calls++;
         long[] last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
@@ -31,7 +31,7 @@ final class Register {
         return calls;
     }
 
-    /** What the runs say of single writes; those that have not ended are of unknown outcome. */
+    /** Returns the runs as writes. Those without an end time have an unknown outcome. */
     List<Op> writes(String session, String key) {
         return runs.stream()
                 .map(run -> Op.begun(session, Op.Kind.PUT, key, run[2])
@@ -41,8 +41,8 @@ final class Register {
     }
 
     /**
-     * What the runs say of reads: the first and the last of each. When the first began is not known, but not before the
-     * last of the run before did; and so with the end of the last. Where there is 0 there was nothing.
+     * Returns the first and last read of each run. Their unrecorded start and end times are bounded by the neighbouring
+     * runs. The value 0 means absent.
      */
     List<Op> reads(String session, String key) {
         List<Op> reads = new ArrayList<>();
@@ -66,7 +66,7 @@ final class Register {
                 + runs.stream().map(run -> run[0] + " " + run[1] + " " + run[2]).collect(Collectors.joining(","));
     }
 
-    /** Reads what {@link #toString} wrote. */
+    /** Parses the output of {@link #toString}. */
     static Register parse(String text) {
         Register register = new Register();
         int colon = text.indexOf(':');
@@ -81,8 +81,8 @@ final class Register {
     }
 
     /**
-     * Whether calls of all these on one register are linearizable, if it was only written with numbers that grow: each must
-     * see at least what any call before it saw. Returns those that did not.
+     * Returns the linearizability violations among these observations of one register: each call must see at least the
+     * value of every call that ended before it began.
      */
     static List<String> violations(List<Register> all) {
         List<long[]> byEnd = new ArrayList<>();

@@ -19,8 +19,8 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * An agent that sets the wall clock of its JVM forward or back: whatever class outside of the JDK calls {@link
- * System#currentTimeMillis} calls {@link #currentTimeMillis} instead. The monotonic clock stays.
+ * A Java agent that skews the JVM's wall clock. It redirects calls to {@link System#currentTimeMillis} from outside the
+ * JDK to {@link #currentTimeMillis}. The monotonic clock is unaffected.
  */
 public final class Skew implements ClassFileTransformer {
     private static final String CLOCK = "currentTimeMillis";
@@ -35,14 +35,14 @@ public final class Skew implements ClassFileTransformer {
         instrumentation.addTransformer(new Skew());
     }
 
-    /** Sets the clock of this JVM so many milliseconds ahead of what it is, or behind. */
+    /** Sets the clock offset in milliseconds, which may be negative. */
     public static void set(long millis) {
         Skew.millis = millis;
     }
 
     /**
-     * Makes the jar that {@code -javaagent:JAR=ARGUMENT} needs for an agent on the class path; for this one the argument is
-     * by how many milliseconds the clock is ahead.
+     * Creates the jar that {@code -javaagent:JAR=ARGUMENT} needs for an agent on the class path. This agent's argument
+     * is the clock offset in milliseconds.
      */
     public static Path agent(Class<?> of, Path directory) throws IOException {
         Manifest manifest = new Manifest();

@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gives a decoder damaged bytes and judges what it makes of them: a value that passes a check, or one of the exceptions
- * that it is documented to throw, with a message of one line without control characters; never more memory than a multiple of the input, nor more than
- * a second of processor time.
+ * Fuzzes a decoder with corrupt bytes. The decoder must return a value that passes a check, or throw a documented
+ * exception with a single-line message without control characters. It may allocate only a multiple of the input size,
+ * and use at most one second of CPU time.
  *
- * <p>{@code -Dfuzz.inputs=2000000} overrides the {@link SampleSize} for each decoder, {@code -Dfuzz.first=4711} begins
- * elsewhere; a failure names the number of its input, which is the same each time.
+ * <p>{@code -Dfuzz.inputs=2000000} overrides the {@link SampleSize} for each decoder, and {@code -Dfuzz.first=4711}
+ * sets the first input number. A failure reports its input number, which reproduces it.
  */
 public final class Fuzz<T> {
     private static final long INPUTS = SampleSize.of("fuzz.inputs", 20_000);
@@ -29,12 +29,12 @@ public final class Fuzz<T> {
     private static final int SHOWN_BYTES = 2_000;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-    /** What is tried. */
+    /** The decoder under test. */
     public interface Decoder<T> {
         T decode(byte[] bytes) throws Exception;
     }
 
-    /** What must hold of all that could be decoded: it can be encoded again, and so on. */
+    /** An invariant of every decoded value, for example that it can be encoded again. */
     public interface Check<T> {
         void check(T decoded) throws Exception;
     }
@@ -56,33 +56,33 @@ public final class Fuzz<T> {
     private double mostPerByte;
     private long slowestNanos;
 
-    /** @param valid bytes that the decoder reads, of each kind that there is */
+    /** @param valid valid inputs, at least one of each kind */
     public Fuzz(String name, List<byte[]> valid, Decoder<T> decoder) {
         this.name = name;
         this.valid = valid;
         this.decoder = decoder;
     }
 
-    /** What the decoder may throw. */
+    /** Sets the exceptions that the decoder may throw. */
     public Fuzz<T> refusing(Class<?>... documented) {
         refusals = List.of(documented);
         return this;
     }
 
-    /** Bytes that are refused as they are, and damaged too. */
+    /** Adds invalid inputs to mutate. */
     public Fuzz<T> alsoOf(List<byte[]> others) {
         invalid.addAll(others);
         return this;
     }
 
-    /** Bytes that it may allocate: so many for each byte of the input, and so many beside. */
+    /** Sets the allocation limit: bytes per input byte, plus a constant. */
     public Fuzz<T> allocating(long forEachByte, long beside) {
         perByte = forEachByte;
         more = beside;
         return this;
     }
 
-    /** What means something to the decoder of a text. */
+    /** Adds dictionary tokens for a text decoder. */
     public Fuzz<T> withWords(String... some) {
         Arrays.stream(some).map(word -> word.getBytes(StandardCharsets.UTF_8)).forEach(words::add);
         return this;
@@ -93,13 +93,13 @@ public final class Fuzz<T> {
         return this;
     }
 
-    /** One of so many decoders that share the inputs among them. */
+    /** Divides the number of inputs among this many decoders. */
     public Fuzz<T> share(int ofDecoders) {
         inputs = Math.max(1, INPUTS / ofDecoders);
         return this;
     }
 
-    /** Tries all inputs; fails with what went wrong, each kind of failure once. */
+    /** Tries all inputs, and reports each kind of failure once. */
     public void run() throws Exception {
         for (byte[] bytes : valid) {
             check.check(decoder.decode(bytes.clone()));
@@ -114,7 +114,7 @@ public final class Fuzz<T> {
             tried++;
         }
         System.out.printf(
-                "%s: %d inputs, %d decoded, %d refused, at most %.0f bytes allocated for one and %d ms%n",
+                "%s: %d inputs, %d decoded, %d refused, at most %.0f bytes allocated per input byte and %d ms%n",
                 name, tried, decoded, refused, mostPerByte, TimeUnit.NANOSECONDS.toMillis(slowestNanos));
         if (!failures.isEmpty()) {
             throw new AssertionError(name + ": " + String.join("\n", failures.values()));
@@ -128,7 +128,7 @@ public final class Fuzz<T> {
         return !valid.isEmpty() && (decoded == 0 || refused == 0);
     }
 
-    /** What came of one input, and what it cost. */
+    /** The result and cost of decoding one input. */
     private record Tried<T>(T value, Throwable thrown, long bytes, long nanos) {}
 
     private Tried<T> tried(byte[] input) {
@@ -138,7 +138,7 @@ public final class Fuzz<T> {
         Throwable thrown = null;
         try {
             value = decoder.decode(input.clone());
-        } catch (Throwable e) { // that is the question
+        } catch (Throwable e) { // judged by the caller
             thrown = e;
         }
         return new Tried<>(
@@ -150,7 +150,7 @@ public final class Fuzz<T> {
 
     private void judge(long number, byte[] input) {
         Tried<T> first = tried(input);
-        // Classes may be loaded the first time.
+        // Retry an expensive input, since the first attempt may have loaded classes.
         Tried<T> last = first.bytes > more || first.nanos > MOST_NANOS ? tried(input) : first;
         T value = last.value;
         Throwable thrown = last.thrown;
@@ -163,8 +163,8 @@ public final class Fuzz<T> {
             decoded++;
             try {
                 check.check(value);
-            } catch (Throwable e) { // whatever it is
-                fail("decoded, but then", number, input, e);
+            } catch (Throwable e) { // errors are findings too
+                fail("decoded, but failed the check", number, input, e);
             }
         }
         long beyond = Math.max(0, bytes - more);
@@ -183,11 +183,11 @@ public final class Fuzz<T> {
         if (refusals.stream().noneMatch(type -> type.isInstance(thrown))) {
             fail("thrown", number, input, thrown);
         } else if (message == null || message.isBlank() || message.lines().count() > 1) {
-            fail("not a line", number, input, thrown);
+            fail("not a single-line message", number, input, thrown);
         } else if (message.chars().anyMatch(Character::isISOControl)) {
-            fail("not printable", number, input, thrown);
+            fail("not a printable message", number, input, thrown);
         } else if (message.length() > LONGEST_MESSAGE) {
-            fail("a line of " + message.length(), number, input, thrown);
+            fail("a message of length " + message.length(), number, input, thrown);
         }
     }
 
@@ -199,7 +199,7 @@ public final class Fuzz<T> {
         String shown = String.valueOf(cause);
         failures.putIfAbsent(
                 cause instanceof AssertionError ? cause.getMessage() + cause.getCause() : kind,
-                what + ": " + shown.substring(0, Math.min(shown.length(), SHOWN_BYTES)) + " by input " + number + " of "
+                what + ": " + shown.substring(0, Math.min(shown.length(), SHOWN_BYTES)) + " for input " + number + " of "
                         + input.length + " bytes "
                         + HexFormat.of().formatHex(input, 0, Math.min(input.length, SHOWN_BYTES)) + at);
     }

@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** Damages valid bytes: flips, cuts, insertions, repetitions, splices, and lengths and numbers set to extremes. */
+/** Mutates valid bytes with bit flips, truncations, insertions, repetitions, splices and extreme numbers. */
 final class Mutator {
-    /** Longer inputs are cut to this, so that many can be tried. */
+    /** Longer inputs are truncated, to keep the throughput high. */
     private static final int MAX_BYTES = 256 << 10;
 
     private static final int MAX_NOISE = 64;
@@ -35,13 +35,13 @@ final class Mutator {
     private final List<byte[]> valid;
     private final List<byte[]> words;
 
-    /** @param words that mean something to the decoder, such as signs of a grammar; may be empty */
+    /** @param words dictionary tokens, such as those of the decoder's grammar; may be empty */
     Mutator(List<byte[]> valid, List<byte[]> words) {
         this.valid = valid;
         this.words = words;
     }
 
-    /** The same input for the same number. */
+    /** Returns the input with this number, deterministically. */
     byte[] input(long number) {
         Random random = new Random(number * 0x9E37_79B9_7F4A_7C15L);
         if (random.nextInt(16) == 0) {
@@ -89,7 +89,7 @@ final class Mutator {
         return bytes;
     }
 
-    /** What stood from here to there gives way. */
+    /** Returns a copy with the range replaced. */
     private static byte[] replaced(byte[] bytes, int from, int to, byte... by) {
         byte[] result = new byte[bytes.length - (to - from) + by.length];
         System.arraycopy(bytes, 0, result, 0, from);
@@ -112,7 +112,7 @@ final class Mutator {
         return replaced(bytes, at, bytes.length, Arrays.copyOfRange(other, from, other.length));
     }
 
-    /** A number as it is written in one of the usual ways, in place of as many bytes or before them. */
+    /** Overwrites or inserts a number in one of the common encodings. */
     private static byte[] number(byte[] bytes, int at, Random random, boolean inPlace) {
         long number = random.nextInt(4) == 0
                 ? bytes.length - at + random.nextInt(5) - 2

@@ -9,7 +9,7 @@ public final class SampleSize {
 
     private SampleSize() {}
 
-    /** The value of the system property if it is set, else this tier's share of {@code full}. */
+    /** Returns the system property if it is set, or else this tier's share of {@code full}. */
     public static long of(String property, long full) {
         return Long.getLong(property, Math.max(1, full / DIVISOR));
     }

@@ -1,6 +1,6 @@
 /**
- * Damaged bytes for decoders. {@link io.concordcache.raft.fuzz.Mutator} makes them of valid ones, {@link
- * io.concordcache.raft.fuzz.Fuzz} judges what a decoder does with them; each room has a test of its own that names its
- * decoders. Knows nothing of the product.
+ * A product-independent fuzzer for decoders. {@link io.concordcache.raft.fuzz.Mutator} corrupts valid inputs, and
+ * {@link io.concordcache.raft.fuzz.Fuzz} checks the decoder's behaviour. Each package has its own test that lists its
+ * decoders.
  */
 package io.concordcache.raft.fuzz;

@@ -3,9 +3,9 @@ package io.concordcache.raft.history;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Tries all orders of a few operations on one key, with a specification of its own: the checker must say the same. */
+/** A reference checker that tries every order of a few operations on one key, using its own specification. */
 final class BruteForce {
-    /** A plain entry, as it is changed by one operation after the other; version 0 is one that was not told yet. */
+    /** A mutable model of one entry. Version 0 means unknown. */
     static final class Cell {
         String value = "";
         long version;
@@ -25,7 +25,7 @@ final class BruteForce {
             livesBy = to.isEmpty() ? null : by;
         }
 
-        /** Whether the operation is done, given what is there. */
+        /** Whether the operation's condition holds in this state. */
         boolean does(Op op) {
             boolean there = !value.isEmpty();
             return switch (op.kind()) {
@@ -92,7 +92,7 @@ final class BruteForce {
             }
             int rest = left & ~(1 << i);
             if (next.expiry) {
-                boolean early = (left & 1 << i - 1) != 0; // its operation is the one before
+                boolean early = (left & 1 << i - 1) != 0; // an expiry directly follows its operation in the list
                 Cell after = cell.copy();
                 if (cell.livesBy == next.op) {
                     after.set("", 0, null);

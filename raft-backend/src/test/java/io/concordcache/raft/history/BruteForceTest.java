@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The checker agrees with {@link BruteForce} on small histories, both on those that are linearizable and those that are not. */
+/** The checker agrees with {@link BruteForce} on small histories, linearizable or not. */
 @Tag("sampled")
 class BruteForceTest {
     /** {@code -Dhistory.seeds=1000000} runs more. */
@@ -41,7 +41,7 @@ class BruteForceTest {
             zones += byZones ? 1 : 0;
             counts.merge(history.origin + (linearizable ? " linearizable" : " not"), 1, Integer::sum);
         }
-        System.out.println(SEEDS + " histories: " + counts + ", by zones too: " + zones);
+        System.out.println(SEEDS + " histories: " + counts + ", also checked by zones: " + zones);
         assertThat(counts).hasSize(5);
         assertThat(counts.values()).allMatch(count -> count > SEEDS / 50);
         assertThat((long) zones).isGreaterThan(SEEDS / 20);

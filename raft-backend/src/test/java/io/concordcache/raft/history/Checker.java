@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** All that a history must satisfy: each part by the check that is made for it. */
+/** Runs all consistency checks on a history. */
 public final class Checker {
     private Checker() {}
 
@@ -46,8 +46,8 @@ public final class Checker {
     }
 
     /**
-     * The writes, and reads of copies as if they had begun earlier by the age that a copy may have: then what they found
-     * was there within that time if and only if they are linearizable (Golab, Li and Shah).
+     * Returns the writes, and the near-cache reads with their start moved back by the staleness bound. The reads are
+     * within the bound if and only if this history is linearizable (Golab, Li and Shah).
      */
     private static List<Op> copies(List<Op> ops, long age) {
         List<Op> all = new ArrayList<>();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What a history may look like and what not, by examples. */
+/** Examples of valid and invalid histories. */
 class CheckerTest {
     private static final Rules TTL = new Rules(5, false, 0, 1000);
 
@@ -64,7 +64,7 @@ class CheckerTest {
     void anEntryLivesAsLongAsItWasGivenNotLonger() {
         String put = "a put k 100 110 ok value=1 ttl=50";
         isOk(TTL, put, "b get k 144 144 ok found=1", "b get k 145 145 ok found=");
-        isNot(TTL, "no place for", put, "b get k 144 144 ok found=");
+        isNot(TTL, "cannot place", put, "b get k 144 144 ok found=");
         isOk(TTL, put, "b get k 165 165 ok found=1");
         isNot(TTL, "found=1", put, "b get k 166 166 ok found=1");
         isNot(TTL, "found=1", put, "b get k 150 151 ok found=", "b get k 152 153 ok found=1");
@@ -100,10 +100,10 @@ class CheckerTest {
         isOk(Rules.STRICT, with(puts, "b get x 4 5 ok found=2 call=3", "b get y 4 5 ok found=2 call=3"));
         isNot(
                 Rules.STRICT,
-                "never there at once",
+                "no single log index",
                 with(puts, "b get x 4 5 ok found=2 call=3", "b get y 4 5 ok found=1 call=3"));
         isNot(Rules.STRICT, "did not see", with(puts, "b get z 10 12 ok found= index=5"));
-        isNot(Rules.STRICT, "another place", "a put x 1 2 ok value=1 index=5", "a put y 3 4 ok value=1 index=4");
+        isNot(Rules.STRICT, "later index", "a put x 1 2 ok value=1 index=5", "a put y 3 4 ok value=1 index=4");
         isNot(
                 Rules.STRICT,
                 "clear",
@@ -123,13 +123,13 @@ class CheckerTest {
         String[] puts = {"a put k 1 2 ok value=1 version=3", "a put k 3 4 ok value=2 version=4"};
         String older = "b get k 7 8 ok found=1 version=3 level=session";
         isOk(Rules.STRICT, with(puts, older));
-        isNot(Rules.STRICT, "went back", with(puts, "b get k 5 6 ok found=2 version=4 level=session", older));
-        isNot(Rules.STRICT, "went back", with(puts, "a get k 7 8 ok found=1 version=3 level=session"));
-        isNot(Rules.STRICT, "went back", with(puts, "a get k 7 8 ok found= level=session"));
+        isNot(Rules.STRICT, "went backwards", with(puts, "b get k 5 6 ok found=2 version=4 level=session", older));
+        isNot(Rules.STRICT, "went backwards", with(puts, "a get k 7 8 ok found=1 version=3 level=session"));
+        isNot(Rules.STRICT, "went backwards", with(puts, "a get k 7 8 ok found= level=session"));
         isOk(Rules.STRICT, with(puts, "c remove k 5 6 ok", "a get k 7 8 ok found= level=session"));
         isNot(
                 Rules.STRICT,
-                "went back",
+                "went backwards",
                 with(
                         puts,
                         "c remove k 5 6 ok",
@@ -141,8 +141,8 @@ class CheckerTest {
     void evenAnOldValueWasWritten() {
         String put = "a put k 10 20 ok value=1";
         isOk(Rules.STRICT, put, "b get k 30 31 ok found= level=eventual");
-        isNot(Rules.STRICT, "nobody", put, "b get k 30 31 ok found=2 level=eventual");
-        isNot(Rules.STRICT, "nobody", put, "b get k 8 9 ok found=1 level=eventual");
+        isNot(Rules.STRICT, "never written", put, "b get k 30 31 ok found=2 level=eventual");
+        isNot(Rules.STRICT, "never written", put, "b get k 8 9 ok found=1 level=eventual");
     }
 
     @Test

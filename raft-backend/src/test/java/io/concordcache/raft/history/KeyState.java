@@ -1,11 +1,11 @@
 package io.concordcache.raft.history;
 
 /**
- * The sequential specification of one key: what it has, and how one operation after the other changes it.
+ * The sequential specification of one key: its state and transitions.
  *
- * @param value empty for none
+ * @param value empty if absent
  * @param version 0 if not known yet
- * @param deadlineBy number of the operation that gave the entry its time to live, {@link #NOBODY} if it lives for ever
+ * @param deadlineBy the number of the operation that set the TTL, or {@link #NOBODY} if the entry never expires
  */
 record KeyState(String value, long version, int deadlineBy) {
     static final int NOBODY = -1;
@@ -15,7 +15,7 @@ record KeyState(String value, long version, int deadlineBy) {
         return value.equals(Op.NOTHING);
     }
 
-    /** What is there after the operation of this number, null if it would not have seen or done here what it did. */
+    /** Returns the state after the operation, or null if its result is impossible in this state. */
     KeyState after(Op op, int number) {
         if (op.found() != null && !op.found().equals(value)) {
             return null;
@@ -67,7 +67,7 @@ record KeyState(String value, long version, int deadlineBy) {
                 : new KeyState(op.value(), op.version(), op.ttl() > 0 ? number : NOBODY);
     }
 
-    /** The hidden operation that ends what the operation of this number has stored or touched. */
+    /** Returns the state after the TTL set by this operation has expired. */
     KeyState expired(int number) {
         return deadlineBy == number ? ABSENT : this;
     }

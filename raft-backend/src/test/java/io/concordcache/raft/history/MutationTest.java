@@ -21,14 +21,13 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Histories of a real store, and each with one wrong thing in it. All values differ, so none comes back, and each of these
- * is wrong by construction.
+ * Injects one error into histories of a real store. All values are unique, so every mutant is invalid by construction.
  */
 class MutationTest {
     private static final int HISTORIES = 1_000;
     private static final int STEPS = 80;
 
-    /** Operations that each happened at a time of its own, between its begin and its end. */
+    /** Records sequential operations with overlapping time intervals. */
     private static List<Op> record(Random random) {
         List<Op> ops = new ArrayList<>();
         try (LocalStore store = new LocalStore(() -> 1_000)) {
@@ -88,7 +87,7 @@ class MutationTest {
     }
 
     private interface Mutant {
-        /** The history with one thing wrong, null if there is no place for it. */
+        /** Returns the history with one error, or null if the mutation does not apply. */
         List<Op> of(List<Op> ops);
     }
 
@@ -115,7 +114,7 @@ class MutationTest {
         return null;
     }
 
-    /** Two reads, one after the other, found two values that were written one after the other. */
+    /** Swaps the results of two consecutive reads that saw two consecutive writes. */
     private static List<Op> withResultsSwapped(List<Op> ops) {
         for (Op one : ops) {
             for (Op other : ops) {
@@ -134,7 +133,7 @@ class MutationTest {
         return of.with("found", from.found()).with("version", from.version());
     }
 
-    /** A read was called only when its value had been overwritten. */
+    /** Moves a read to after its value was overwritten. */
     private static List<Op> withAReadTooLate(List<Op> ops) {
         for (Op read : ops) {
             Op write = read.isRead() ? writerOf(read, ops) : null;
@@ -157,7 +156,7 @@ class MutationTest {
         return null;
     }
 
-    /** The store said that nothing was done, but it was, as without a table of what was done before. */
+    /** Reports an applied write as failed, as happens without request deduplication. */
     private static List<Op> withAWriteThatSaysItFailed(List<Op> ops) {
         for (Op read : ops) {
             Op write = read.isRead() ? writerOf(read, ops) : null;
@@ -198,7 +197,7 @@ class MutationTest {
         assertThat(caught.values()).hasSize(5).allMatch(count -> count > HISTORIES / 10);
     }
 
-    /** Without the help of the order of the log and of sessions. */
+    /** Uses only the per-key search, without the log order and session checks. */
     private static boolean keyByKey(List<Op> ops) {
         return List.of("k0", "k1", "k2").stream()
                 .anyMatch(key -> Search.check(

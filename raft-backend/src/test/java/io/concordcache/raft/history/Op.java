@@ -3,23 +3,24 @@ package io.concordcache.raft.history;
 import java.util.Locale;
 
 /**
- * One operation on one key, as its caller saw it. An operation on several keys is one for each, with the same {@code call}.
+ * One operation on one key, as its caller saw it. A multi-key operation has one {@code Op} per key, all with the same
+ * {@code call}.
  *
- * <p>As a line: {@code session kind key began ended outcome} and then what is known of {@code value= expected= ttl= found=
- * version= index= call= level=}; no blanks within any of them. So {@code s1 put k 10 25 ok value=7 version=12}, or {@code s2
- * get k 30 31 ok found=7}; {@code found=} alone is an entry that was not there.
+ * <p>The text form is {@code session kind key began ended outcome}, followed by the known fields among {@code value=
+ * expected= ttl= found= version= index= call= level=}. Fields contain no spaces. Examples: {@code s1 put k 10 25 ok
+ * value=7 version=12}, {@code s2 get k 30 31 ok found=7}. An empty {@code found=} means that the entry was absent.
  *
- * @param session who called: a session has one operation at a time
+ * @param session the caller; a session has one operation in flight at a time
  * @param key {@link #ALL} for a clear
- * @param began time at which it was called; of the same clock as all other times
- * @param ended time at which it returned, {@link #NEVER} if its outcome is not known
- * @param value what was to be stored, empty to remove
- * @param expected the value that a {@link Kind#REPLACE} asks for, the version that a {@link Kind#CAS} does
- * @param ttl time to live, 0 for ever; in the unit of the times
- * @param found the value that was there, empty for none, null if the caller was not told
- * @param version of the entry that was found by a read, or stored by a write; 0 if not known
- * @param index place in the log of a write, or up to which a read has seen it; 0 if not known
- * @param call the same for all that happened at once, 0 if this did alone
+ * @param began the invocation time; all times use the same clock
+ * @param ended the response time, or {@link #NEVER} if the outcome is unknown
+ * @param value the value to store; empty to remove
+ * @param expected the expected value of a {@link Kind#REPLACE}, or the expected version of a {@link Kind#CAS}
+ * @param ttl the TTL in the clock's unit; 0 for no expiry
+ * @param found the value seen; empty if absent, null if not returned
+ * @param version the version read or written; 0 if unknown
+ * @param index the log index of a write, or the index at which a read was served; 0 if unknown
+ * @param call shared by the operations of one multi-key call; otherwise 0
  */
 public record Op(
         String session,
@@ -40,7 +41,7 @@ public record Op(
     public static final long NEVER = Long.MAX_VALUE;
     static final String NOTHING = "";
 
-    /** What was asked for. A remove that failed found nothing. */
+    /** The type of operation. A failed remove found no entry. */
     public enum Kind {
         GET,
         PUT,
@@ -53,8 +54,8 @@ public record Op(
     }
 
     /**
-     * What came of it. Failed: the condition did not hold; what is known not to have been tried is left out. Unknown: it
-     * takes effect at any time after it began, or never.
+     * {@code FAILED} means that the condition did not hold; requests known not to have executed are omitted from
+     * histories. An {@code UNKNOWN} operation takes effect at any time after it began, or never.
      */
     public enum Outcome {
         OK,
@@ -62,7 +63,7 @@ public record Op(
         UNKNOWN
     }
 
-    /** What a read promises. A copy is one that a client holds, of bounded age. */
+    /** A read's consistency level. {@code COPY} is a near-cache hit with bounded staleness. */
     public enum Level {
         LINEARIZABLE,
         SESSION,
@@ -75,14 +76,14 @@ public record Op(
             throw new IllegalArgumentException("ended before it began: " + key + " " + began + " " + ended);
         }
         if ((outcome == Outcome.UNKNOWN) != (ended == NEVER)) {
-            throw new IllegalArgumentException("either it ended or its outcome is unknown: " + key + " " + began);
+            throw new IllegalArgumentException("an operation has an end time if and only if its outcome is known: " + key + " " + began);
         }
         if (outcome == Outcome.FAILED && (kind == Kind.GET || kind == Kind.PUT || kind == Kind.CLEAR)) {
-            throw new IllegalArgumentException("without a condition it cannot fail: " + kind + " of " + key);
+            throw new IllegalArgumentException("an unconditional operation cannot fail: " + kind + " of " + key);
         }
     }
 
-    /** An operation of which no more is known than that it began. */
+    /** Returns an operation that has been invoked but has no response yet. */
     public static Op begun(String session, Kind kind, String key, long began) {
         return new Op(
                 session,
@@ -114,7 +115,7 @@ public record Op(
         return op;
     }
 
-    /** This with one of the fields that are not always known, by its name. */
+    /** Returns a copy with the named optional field set. */
     public Op with(String field, Object to) {
         String text = to.toString();
         return new Op(
@@ -146,7 +147,7 @@ public record Op(
         return kind == Kind.GET;
     }
 
-    /** Whether this changes nothing, whatever is there. */
+    /** Whether this operation never changes the state. */
     boolean isPure() {
         return isRead() || outcome == Outcome.FAILED;
     }
@@ -155,7 +156,7 @@ public record Op(
         return outcome == Outcome.UNKNOWN;
     }
 
-    /** Whether this may store a value; else it can only remove, or change nothing. */
+    /** Whether this operation may store a value. */
     boolean stores() {
         return !isPure() && !value.equals(NOTHING);
     }

@@ -5,9 +5,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 
-/** Small histories of one key: some as they may happen, some spoiled, some of nothing but chance. */
+/** Generates small single-key histories: valid ones, mutated ones and purely random ones. */
 final class RandomHistory {
-    /** Half of the clock bound of {@link #rules}: two clocks may differ both ways. */
+    /** Half the clock bound of {@link #rules}, since two clocks may drift in opposite directions. */
     private static final int DRIFT = 1;
 
     enum Origin {
@@ -100,7 +100,7 @@ final class RandomHistory {
         return random.nextInt(4) == 0 ? "" : value();
     }
 
-    /** The operation with an outcome that nobody has computed. */
+    /** Returns the operation with a random outcome. */
     private Op anything(Op op) {
         Op any = op;
         switch (op.kind()) {
@@ -112,7 +112,7 @@ final class RandomHistory {
         return unknown ? any.ended(Op.NEVER, Op.Outcome.UNKNOWN) : any;
     }
 
-    /** Each happens at some time between its begin and its end, by the clock of then. */
+    /** Executes each operation at a random time within its interval, using a drifting clock. */
     private void happen(List<Op> ops) {
         record At(int number, long time) {}
         List<At> order = new ArrayList<>();

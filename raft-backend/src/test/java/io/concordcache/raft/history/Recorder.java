@@ -3,11 +3,11 @@ package io.concordcache.raft.history;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes a history down: an operation when it is called, and again when it returns. For one thread. */
+/** Records a history: each operation when it is invoked, and again when it returns. Not thread-safe. */
 public final class Recorder {
     private final List<Op> ops = new ArrayList<>();
 
-    /** The operation has been called; returns its number. */
+    /** Records an invocation and returns its number. */
     public int begin(Op op) {
         ops.add(op);
         return ops.size() - 1;
@@ -17,7 +17,7 @@ public final class Recorder {
         return ops.get(number);
     }
 
-    /** More is known of an operation. */
+    /** Replaces a recorded operation, usually with its completed form. */
     public void set(int number, Op op) {
         ops.set(number, op);
     }
@@ -26,7 +26,7 @@ public final class Recorder {
         ops.add(op);
     }
 
-    /** Those that have not returned are of unknown outcome. */
+    /** Returns the history. Operations that have not returned have an unknown outcome. */
     public List<Op> ops() {
         return List.copyOf(ops);
     }

@@ -12,15 +12,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Whether operations on one key are linearizable: looks for an order in which each could have seen what it did, and that
- * puts none behind one which began after it had ended (Wing and Gong). No configuration, that is a set of operations that
- * are placed and the state they lead to, is looked at twice (Lowe).
+ * Checks one key's operations for linearizability by searching for a legal order that respects real-time order (Wing
+ * and Gong). Each configuration, a set of placed operations and the resulting state, is visited only once (Lowe).
  *
- * <p>An entry with a time to live brings a hidden operation of its own, its expiry. One that changes nothing wherever it
- * stands is placed as soon as it can be: that never spoils an order.
+ * <p>The expiry of an entry is modelled as an extra operation. An operation that changes nothing is placed as early as
+ * possible, which never rules out a valid order.
  */
 final class Search {
-    /** The operation of the number {@code of}, or the expiry of what it has stored or touched. */
+    /** Operation number {@code of}, or the expiry of the TTL that it set. */
     private record Item(Op op, boolean expiry, int of, long from, long until) {
         boolean isOptional() {
             return until == Op.NEVER;
@@ -33,14 +32,13 @@ final class Search {
     }
 
     /**
-     * @param first number of the first operation that is not placed; those that need not be placed have the numbers behind
-     *     all others, and are not counted here
-     * @param ahead those behind the first that are placed, counted from it
-     * @param optional those placed that need not be
+     * @param first the number of the first required operation that is not placed; optional operations are numbered last
+     * @param ahead the placed operations after {@code first}, relative to it
+     * @param optional the placed optional operations
      */
     private record Configuration(int first, BitSet ahead, BitSet optional, KeyState state) {}
 
-    /** A configuration and how it came about. */
+    /** A configuration and the path to it. */
     private record Node(Configuration at, Node parent, Item last, int depth) {}
 
     private final String key;
@@ -91,7 +89,7 @@ final class Search {
                 return Verdict.OK;
             }
             if (seen.size() > rules.budget()) {
-                return Verdict.unknown("key " + key + ": given up after " + seen.size() + " configurations of "
+                return Verdict.unknown("key " + key + ": gave up after " + seen.size() + " configurations of "
                         + items.size() + " operations");
             }
             if (node.depth > deepest.depth) {
@@ -143,7 +141,7 @@ final class Search {
         return i >= required ? at.optional.get(i - required) : i < at.first || at.ahead.get(i - at.first);
     }
 
-    /** Numbers of those that can be next: they began before any other that is not placed has ended. */
+    /** Returns the operations that can be placed next: those that began before any other unplaced one ended. */
     private List<Integer> candidates(Configuration at) {
         List<Integer> candidates = new ArrayList<>();
         long firstEnd = Op.NEVER;
@@ -179,26 +177,26 @@ final class Search {
         return new Node(next, node, items.get(i), node.depth + 1);
     }
 
-    /** The order that went furthest, where it ends, and what could not be placed then. */
+    /** Describes the end of the longest order found, and the operation that could not be placed after it. */
     private String explain(Node node) {
         List<Integer> left = candidates(node.at);
         Item stuck = left.stream()
                 .map(items::get)
                 .min(Comparator.comparing(Item::until))
                 .orElseThrow();
-        StringBuilder text = new StringBuilder("key ").append(key).append(" is not linearizable; no place for\n  ");
+        StringBuilder text = new StringBuilder("key ").append(key).append(" is not linearizable; cannot place\n  ");
         text.append(stuck).append("\nafter\n");
         Deque<Item> placed = new ArrayDeque<>();
         for (Node each = node; each.last != null && placed.size() < 5; each = each.parent) {
             placed.push(each.last);
         }
         placed.forEach(item -> text.append("  ").append(item).append('\n'));
-        text.append("when there was ").append(node.at.state);
+        text.append("in state ").append(node.at.state);
         left.stream()
                 .map(items::get)
                 .filter(item -> item != stuck)
                 .limit(5)
-                .forEach(item -> text.append("\n  at the same time ").append(item));
+                .forEach(item -> text.append("\n  concurrent with ").append(item));
         return text.toString();
     }
 }

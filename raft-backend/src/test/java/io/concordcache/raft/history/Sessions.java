@@ -7,13 +7,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What reads promise that are not linearizable. Each found something that was written, not later than it ended. Within a
- * session, by versions: reads go on, never back (monotonic reads), see what the session wrote (read your writes), and what
- * it writes is newer than all that it saw (monotonic writes, writes follow reads). After Terry and others, "Session
- * guarantees for weakly consistent replicated data" (PDIS 1994).
+ * Checks the guarantees of non-linearizable reads. Every read returns a value whose write began before the read ended.
+ * Within a session, versions must show monotonic reads, read your writes, monotonic writes and writes follow reads. See
+ * Terry et al., "Session guarantees for weakly consistent replicated data" (PDIS 1994).
  */
 final class Sessions {
-    /** The newest that a session knows of a key. */
+    /** The newest version of a key that a session has seen. */
     private record Known(long version, boolean gone, Op by) {
         static final Known NOTHING = new Known(0, false, null);
     }
@@ -51,7 +50,7 @@ final class Sessions {
                 boolean written = writers.getOrDefault(new Stored(op.key(), op.found()), List.of()).stream()
                         .anyMatch(write -> isSame(write.version(), op.version()) && !op.isBefore(write));
                 if (!written) {
-                    return Verdict.violation("key " + op.key() + ": nobody had written what was found by\n  " + op);
+                    return Verdict.violation("key " + op.key() + ": a value that was never written was returned by\n  " + op);
                 }
             }
         }
@@ -80,8 +79,8 @@ final class Sessions {
             Known before = known.getOrDefault(of, Known.NOTHING);
             Known after = after(before, op);
             if (after == null) {
-                return Verdict.violation("session " + op.session() + " went back: it knew of\n  " + before.by
-                        + "\nwhen it came to\n  " + op);
+                return Verdict.violation("session " + op.session() + " went backwards: it had seen\n  " + before.by
+                        + "\nbefore\n  " + op);
             }
             known.put(of, after);
         }
@@ -92,7 +91,7 @@ final class Sessions {
         return op.level() == Op.Level.EVENTUAL || op.level() == Op.Level.COPY;
     }
 
-    /** Null if the session went back. */
+    /** Returns the session's new knowledge, or null if the operation violates a session guarantee. */
     private Known after(Known before, Op op) {
         if (op.isRead() ? Op.NOTHING.equals(op.found()) : !op.stores() && op.kind() != Op.Kind.TOUCH) {
             boolean maybe = !op.isRead() || before.version == 0 || before.gone || mayHaveLeft(before, op);
@@ -107,7 +106,7 @@ final class Sessions {
                 : null;
     }
 
-    /** Whether anything may have ended the entry of this version before this read of its key ended. */
+    /** Whether this version may have been removed, evicted or expired before the read ended. */
     private boolean mayHaveLeft(Known known, Op read) {
         List<Op> all = new ArrayList<>(writes.getOrDefault(read.key(), List.of()));
         all.addAll(writes.getOrDefault(Op.ALL, List.of()));

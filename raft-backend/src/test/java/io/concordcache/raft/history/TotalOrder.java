@@ -10,14 +10,14 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 
 /**
- * Whether the order of the log is the order of all keys at once (strict serializability): writes stand in it as they
- * followed each other in time, what they did is what it makes of them, and whatever was read at once, be it several keys,
- * was there at one place of the log, behind all that had ended before the read began.
+ * Checks that the log order is a valid order across all keys (strict serializability). Log indexes must respect
+ * real-time order, and replaying the log must reproduce each write's outcome. Each read, even of several keys, must
+ * match the state at one log index that includes all writes completed before the read began.
  *
- * <p>A key with writes whose outcome is not known, or whose entries may vanish by themselves, is checked as far as that goes.
+ * <p>Keys with unknown write outcomes, or whose entries may expire or be evicted, are checked only partially.
  */
 final class TotalOrder {
-    /** Places of the log from and including the first, up to the second. */
+    /** A half-open range of log indexes. */
     private record Span(long from, long until) {
         static final Span EVERYWHERE = new Span(0, Op.NEVER);
 
@@ -65,12 +65,12 @@ final class TotalOrder {
     }
 
     private void violated(String what, Iterable<Op> by) {
-        StringBuilder text = new StringBuilder("order of the log: " + what);
+        StringBuilder text = new StringBuilder("log order: " + what);
         by.forEach(op -> text.append("\n  ").append(op));
         verdict = verdict.and(Verdict.violation(text.toString()));
     }
 
-    /** Whether there are changes of the key of which the log does not tell. */
+    /** Whether the key may have changes without a known log index. */
     private boolean isLoose(String key) {
         return rules.evicts()
                 || unplaced.stream().anyMatch(op -> op.concerns(key))
@@ -89,10 +89,10 @@ final class TotalOrder {
             }
             KeyState after = state.after(op, 0);
             if (after == null && !loose) {
-                violated("when there was " + state + " it cannot have come to", List.of(op));
+                violated("in state " + state + " this outcome is impossible", List.of(op));
                 return List.of();
             }
-            if (after == null) { // what preceded is not known
+            if (after == null) { // the previous state is unknown
                 after = op.stores() ? new KeyState(op.value(), op.version(), KeyState.NOBODY) : state;
             }
             state = after;
@@ -109,7 +109,7 @@ final class TotalOrder {
                 || op.level() != Op.Level.LINEARIZABLE);
         placed.sort(Comparator.comparing(Op::began));
         PriorityQueue<Op> running = new PriorityQueue<>(Comparator.comparing(Op::ended));
-        Op last = null; // the newest of those that have ended
+        Op last = null; // the completed operation with the highest index
         Op lastWrite = null;
         for (Op op : placed) {
             while (!running.isEmpty() && running.peek().isBefore(op)) {
@@ -120,9 +120,9 @@ final class TotalOrder {
                 }
             }
             if (!op.isRead() && last != null && op.index() <= last.index()) {
-                violated("a write began when another place behind it had been seen", List.of(last, op));
+                violated("a write began after the same or a later index had been seen", List.of(last, op));
             } else if (op.isRead() && lastWrite != null && op.index() < lastWrite.index()) {
-                violated("a read did not see what had ended", List.of(lastWrite, op));
+                violated("a read did not see a completed write", List.of(lastWrite, op));
             }
             running.add(op);
         }
@@ -136,8 +136,8 @@ final class TotalOrder {
                 calls.computeIfAbsent(call, unused -> new ArrayList<>()).add(op);
             }
         }
-        TreeMap<Long, Long> ended = new TreeMap<>(); // time → newest place of what had ended by then
-        TreeMap<Long, Long> begun = new TreeMap<>(); // time → oldest place of what began from then on
+        TreeMap<Long, Long> ended = new TreeMap<>(); // time → highest index of the writes completed by then
+        TreeMap<Long, Long> begun = new TreeMap<>(); // time → lowest index of the writes invoked from then on
         List<Op> byTime = new ArrayList<>(writes);
         byTime.sort(Comparator.comparing(Op::ended));
         long newest = 0;
@@ -162,7 +162,7 @@ final class TotalOrder {
                 spans = and(spans, spans(op));
             }
             if (spans.isEmpty()) {
-                violated("this was never there at once, or not at that time", call);
+                violated("no single log index during the call matches these reads", call);
             }
         }
     }
@@ -180,7 +180,7 @@ final class TotalOrder {
         return both;
     }
 
-    /** Where in the log the key had what this read found. */
+    /** Returns the index ranges in which the key had the value that this read saw. */
     private List<Span> spans(Op read) {
         List<Place> places = states.get(read.key());
         boolean anywhere = loose.get(read.key())

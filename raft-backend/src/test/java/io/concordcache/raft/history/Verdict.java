@@ -1,12 +1,12 @@
 package io.concordcache.raft.history;
 
 /**
- * What a check came to.
+ * The result of a check.
  *
- * @param why the operations that contradict each other, or what was too much to check; empty if all is well
+ * @param why the conflicting operations, or the reason for giving up; empty if the check passed
  */
 public record Verdict(Result result, String why) {
-    /** Unknown is not OK: the search was given up. */
+    /** {@code UNKNOWN} means that the search gave up, and is not a pass. */
     public enum Result {
         OK,
         UNKNOWN,
@@ -31,7 +31,7 @@ public record Verdict(Result result, String why) {
         return result == Result.VIOLATION;
     }
 
-    /** The worse of the two. */
+    /** Returns the worse of the two verdicts. */
     Verdict and(Verdict other) {
         return other.result.compareTo(result) > 0 ? other : this;
     }

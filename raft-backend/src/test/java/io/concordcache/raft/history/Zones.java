@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The same as {@link Search} in n log n, for a key that is only put, each time another value, and read (Gibbons and Korach).
- * All that wrote or read one value stand together in any order. So one value comes before another if anything of it ended
- * before something of the other began; the history is linearizable if that holds for no two values both ways, and no value
+ * An O(n log n) alternative to {@link Search} for a key with only reads and puts of unique values (Gibbons and Korach).
+ * In any legal order the operations on one value are contiguous. So one value precedes another if one of its operations
+ * ended before one of the other's began. The history is linearizable if no two values precede each other, and no value
  * was read before it was written.
  */
 final class Zones {
-    /** All operations on one value: that which ended first, that which began last, and the write, null for the beginning. */
+    /** The operations on one value: the first to end, the last to begin, and the write (null for the initial value). */
     private static final class Zone {
         private Op firstEnd;
         private Op lastBegin;
@@ -40,7 +40,7 @@ final class Zones {
             return lastBegin.began();
         }
 
-        /** Something of it ended before something else of it began: between them there is no other value. */
+        /** Whether one operation ended before another began, so that no other value fits between them. */
         boolean isForward() {
             return end() < begin();
         }
@@ -99,7 +99,7 @@ final class Zones {
                 return violation(key, forward.get(i - 1), forward.get(i));
             }
         }
-        // They do not overlap now, so of those that end before a backward zone only the last can hold it.
+        // Forward zones are disjoint here, so only the last candidate can contain a backward zone.
         backward.sort(Comparator.comparing(Zone::begin));
         int before = 0;
         for (Zone zone : backward) {

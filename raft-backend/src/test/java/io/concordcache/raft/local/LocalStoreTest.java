@@ -36,7 +36,7 @@ class LocalStoreTest extends CacheStoreContract {
         }
     }
 
-    /** Two keys of one deadline leave together, though the clock moves while they are read. */
+    /** Two keys with the same deadline expire together, even if the clock advances during the read. */
     @Test
     void aBatchIsSeenWholeWhileItExpires() {
         AtomicLong clock = new AtomicLong(1_000);

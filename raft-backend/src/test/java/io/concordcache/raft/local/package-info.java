@@ -1,4 +1,7 @@
-/** The store port on one in-process core, through the wire format: for tests and simulation. No replication. */
+/**
+ * The store SPI on one in-process state machine, through the wire format and without replication. For tests and
+ * simulations.
+ */
 @NullMarked
 package io.concordcache.raft.local;
 

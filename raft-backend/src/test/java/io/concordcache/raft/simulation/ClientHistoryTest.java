@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients of the {@link Simulation} saw, judged by nothing but that. */
+/** Checks the {@link Simulation} using only its clients' histories. */
 class ClientHistoryTest {
     private static final long SEEDS = Long.getLong("history.seeds", 100_000) / 500;
 
@@ -35,7 +35,7 @@ class ClientHistoryTest {
         assertThat(ops).isGreaterThan(10 * SEEDS);
     }
 
-    /** A request that comes twice is done twice; the client hears of the second. */
+    /** Without deduplication a retry is applied again, and the client receives the second outcome. */
     @Test
     void aDroppedTableOfWhatWasDoneIsCaught() {
         for (long seed = 1; seed <= SEEDS; seed++) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What replicas made of each place of the log, and what may never be seen in it. */
+/** Records the result of applying each log entry, and checks the invariants. */
 final class History {
     private record Name(long cacheId, Bytes key, long version) {}
 
@@ -26,7 +26,7 @@ final class History {
     private final Map<Request, Applied> firstOf = new HashMap<>();
     private final Set<ClientId> unknown = new HashSet<>();
     private long lastStamp;
-    /** Whether somebody else judges, by what clients saw. */
+    /** Disables the checks, for tests that check the client history instead. */
     boolean silent;
 
     History(String title) {
@@ -43,7 +43,7 @@ final class History {
         }
     }
 
-    /** A replica applied the entry of this place; the first one to do so sets the standard. */
+    /** Records that a replica applied this entry. All replicas must get the same result as the first. */
     void applied(int index, LogEntry entry, Applied applied) {
         if (index < byIndex.size()) {
             if (!byIndex.get(index).equals(applied)) {
@@ -51,7 +51,7 @@ final class History {
             }
             return;
         }
-        require(index == byIndex.size(), "a place of the log was skipped before " + index);
+        require(index == byIndex.size(), "a log index was skipped before " + index);
         byIndex.add(applied);
         if (entry.client().equals(ClientId.NONE)) {
             require(applied.result() == Applied.Result.APPLIED, "a registration was not applied");
@@ -63,7 +63,7 @@ final class History {
             require(!unknown.contains(entry.client()), "applied for a forgotten client: " + entry);
         } else if (applied.result() == Applied.Result.REPEATED) {
             Applied before = firstOf.get(new Request(entry.client(), entry.sequence()));
-            require(before != null && before.outcomes().equals(applied.outcomes()), "another answer to " + entry);
+            require(before != null && before.outcomes().equals(applied.outcomes()), "different response to the retry of " + entry);
         }
         applied.changes().forEach(change -> changed(index, change));
     }
@@ -75,24 +75,24 @@ final class History {
         Entry after = change.after();
         if (before != null) {
             Name name = new Name(change.cacheId(), change.key(), before.version());
-            require(!gone.containsKey(name), "a change of what was gone: " + change);
+            require(!gone.containsKey(name), "change of a removed entry: " + change);
             if (after == null || after.version() != before.version()) {
                 gone.put(name, index);
             }
         }
         if (after != null) {
             Name name = new Name(change.cacheId(), change.key(), after.version());
-            require(!gone.containsKey(name), "back again: " + change);
+            require(!gone.containsKey(name), "entry resurrected: " + change);
             Bytes value = values.putIfAbsent(name, after.value());
             require(value == null || value.equals(after.value()), "two values of one version: " + change);
         }
     }
 
-    /** A replica that has applied so many entries served this one. */
+    /** Checks an entry served by a replica at this applied index. */
     void read(int applied, long cacheId, Bytes key, Entry entry) {
         Name name = new Name(cacheId, key, entry.version());
         Integer left = gone.get(name);
-        require(left == null || left >= applied, "served though gone since " + left + ": " + entry);
+        require(left == null || left >= applied, "served after its removal at index " + left + ": " + entry);
         require(entry.value().equals(values.get(name)), "nobody wrote " + entry);
     }
 

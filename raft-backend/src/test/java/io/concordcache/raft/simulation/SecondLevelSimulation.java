@@ -25,35 +25,35 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A database with row locks, transactions that write, load and query it, and the cache before it, step by step in an order
- * drawn from a seed. Whatever is readable in the cache must be what the database has at that moment.
+ * Simulates a database with row locks, its second-level cache, and transactions that write, load and query, interleaved
+ * by a seed. Every readable cache entry must match the database at that moment.
  */
 final class SecondLevelSimulation {
     private static final int ROWS = 3;
     private static final long TTL_MILLIS = 40;
 
-    /** What is left out. */
+    /** The safeguard to disable. */
     enum Canary {
         NONE,
-        /** A load is put like any value. */
+        /** A load is stored with a plain put. */
         PLAIN_PUT,
-        /** A load says that it began when it is put. */
+        /** A load uses the time of its put as its start time. */
         LATE_BEGIN,
-        /** The database commits before the lock. */
+        /** The database commits before the soft lock is taken. */
         LOCK_AFTER_COMMIT,
-        /** The lock ends before the database commits. */
+        /** The soft lock is released before the database commits. */
         UNLOCK_BEFORE_COMMIT,
-        /** The new value is stored whoever else wrote. */
+        /** The new value is stored despite concurrent writers. */
         ALWAYS_FILL,
         /** Query spaces are marked, but not locked. */
         NO_SPACE_LOCK,
         /** A bulk statement locks nothing. */
         NO_BULK_LOCK,
-        /** A result says that it began when it is put. */
+        /** A query result uses the time of its put as its start time. */
         LATE_QUERY
     }
 
-    /** What the transactions did; the interesting cases must not be missing. */
+    /** Coverage counters, which show that the interesting cases occurred. */
     static final class Counts {
         int readable;
         int validQueries;
@@ -64,7 +64,7 @@ final class SecondLevelSimulation {
     }
 
     private interface Transaction {
-        /** One step; false when there is no further. */
+        /** Runs one step; returns false when the transaction is finished. */
         boolean step();
     }
 
@@ -134,7 +134,7 @@ final class SecondLevelSimulation {
         return sum;
     }
 
-    /** What is wrong, null if nothing is. */
+    /** Returns the first violation, or null. */
     @Nullable
     String run(int steps) {
         for (int i = 0; i < steps; i++) {
@@ -159,7 +159,7 @@ final class SecondLevelSimulation {
         return null;
     }
 
-    /** What a node far behind has seen of the clock is a safe time of its transaction's begin. */
+    /** Returns a start timestamp. The old clock value of a lagging node is also safe to use. */
     private long beginAt(int step) {
         long seen = random.nextInt(4) == 0
                 ? oldStamps.get(Math.max(0, step - random.nextInt(10)))
@@ -176,7 +176,7 @@ final class SecondLevelSimulation {
         };
     }
 
-    /** What the outside does to the cache; none of it may bring old values back. */
+    /** Invalidates, clears, evicts or ticks; none of these may resurrect a stale value. */
     private void disturb() {
         Slot slot = row(random.nextInt(ROWS));
         switch (random.nextInt(5)) {

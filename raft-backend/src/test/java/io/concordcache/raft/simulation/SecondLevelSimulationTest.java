@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** No order of steps leaves in the cache what the database no longer has; without any one of the guards, some do. */
+/** No interleaving leaves a stale value in the cache, and removing any one safeguard breaks this. */
 class SecondLevelSimulationTest {
     private static final int STEPS = 300;
     /** {@code -Dconcord.simulation.seeds=200000} for more. */

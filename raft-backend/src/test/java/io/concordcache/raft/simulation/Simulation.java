@@ -32,12 +32,12 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Replicas, clients, a network and a log, all driven by one seed. The log keeps Raft's promise: what is committed stays
- * in its place, what is not may vanish with its leader. Everything else goes wrong: requests are lost, doubled and late,
- * answers are lost, clocks differ and jump, at times so far that clients are forgotten, replicas lag, crash, and come back
- * from an old snapshot or another's.
+ * Simulates replicas, clients, a network and a log from one seed. The log keeps Raft's guarantee: committed entries are
+ * permanent, and uncommitted ones may be lost with their leader. Everything else can fail. Requests are lost,
+ * duplicated and delayed; responses are lost; clocks drift and jump, sometimes far enough to expire client sessions;
+ * replicas lag, crash, and restart from an old snapshot or another replica's.
  *
- * <p>What a replica or a client does can be overridden, to see that the checks notice one that does wrong.
+ * <p>Tests override replica and client behaviour to verify that the checks detect bugs.
  */
 class Simulation {
     private static final String CLUSTER = "simulation";
@@ -48,16 +48,16 @@ class Simulation {
     private final Random random;
     private final Path file;
     final History history;
-    /** What clients saw of counters and claims. */
+    /** The clients' history of counters and claims. */
     final Recorder recorder = new Recorder();
 
-    /** Whether clocks jump so far that clients are forgotten, and have to register anew. */
+    /** Whether clocks jump far enough to expire client sessions. */
     private final boolean longJumps;
 
-    /** A client's request: the client, which one of its calls, and the bytes. */
+    /** An encoded request with its client and call number. */
     private record Request(Client from, long call, ByteBuffer bytes) {}
 
-    /** What stands in the log, and whose request it was; null for what was there from the beginning. */
+    /** A log entry and its request, which is null for the initial entries. */
     private record Placed(byte[] entry, Request request) {}
 
     private final List<Placed> committed = new ArrayList<>();
@@ -82,29 +82,29 @@ class Simulation {
         history = new History("seed " + seed);
     }
 
-    // What canaries get wrong
+    // Hooks for canaries
 
-    /** What a replica applies of an entry. */
+    /** Returns the entry as a replica sees it. */
     LogEntry seenBy(LogEntry entry, long ownClock) {
         return entry;
     }
 
-    /** What a replica makes of an entry. */
+    /** Applies an entry on a replica. */
     Applied apply(CacheMachine machine, LogEntry entry) {
         return machine.apply(entry);
     }
 
-    /** The number under which a client sends its request again. */
+    /** Returns the sequence number of a retry. */
     long sequenceOfRetry(long sequence) {
         return sequence;
     }
 
-    /** What a replica makes of the snapshot it restarts from. */
+    /** Returns the state that a replica restores from a snapshot. */
     CacheMachine restored(CacheMachine read) {
         return read;
     }
 
-    /** Where a replica goes on after a snapshot of so many entries. */
+    /** Returns the index at which a replica resumes after a snapshot of this many entries. */
     int resumeAfter(int entries) {
         return entries;
     }
@@ -188,7 +188,7 @@ class Simulation {
         return out.toByteArray();
     }
 
-    /** Registers, then has one request at a time; each is sent until it is answered. */
+    /** Registers, then sends one request at a time and retries it until it gets a response. */
     final class Client {
         private ClientId id = ClientId.NONE;
         private long call;
@@ -198,7 +198,7 @@ class Simulation {
         private boolean waiting;
         private int counter = -1;
         private Bytes claim = Bytes.EMPTY;
-        /** Number of what is recorded of the request, negative if nothing is. */
+        /** The request's number in the recorder; negative if it is not recorded. */
         private int recorded = -1;
 
         void step(boolean mayBegin) {
@@ -368,7 +368,7 @@ class Simulation {
         return new String(bytes.unwrap(), StandardCharsets.UTF_8);
     }
 
-    /** The read with what it found: counters are numbers, claims text. */
+    /** Adds the result to a read: counters are numbers, and claims are text. */
     private static Op found(Entry entry, Op read) {
         if (entry == null) {
             return read.with("found", "");
@@ -422,7 +422,7 @@ class Simulation {
         leader = any();
     }
 
-    /** Returns the id of what the first command of the entry makes. */
+    /** Commits an initial entry, and returns the id that its first command creates. */
     private long commitFirst(CacheMachine machine, LogEntry entry) {
         committed.add(new Placed(array(CommandCodec.encode(entry)), null));
         return machine.apply(entry).outcomes().get(0).get(0).afterVersion();
@@ -501,7 +501,7 @@ class Simulation {
         }
     }
 
-    /** The time passes or the leader's clock goes wrong; clients are forgotten, and then what they sent comes again. */
+    /** Advances time or skews the leader's clock so that sessions expire, then redelivers old requests. */
     private void jump() {
         if (random.nextBoolean()) {
             time += 2 * HOUR;
@@ -535,7 +535,7 @@ class Simulation {
         }
     }
 
-    /** Reads at the end, of all counters and claims. */
+    /** Records a final read of all counters and claims. */
     private void readAll(CacheMachine machine) {
         recorder.ops().stream()
                 .map(Op::key)
@@ -551,7 +551,7 @@ class Simulation {
         readAll(undisturbed);
         byte[] expected = bytes(undisturbed);
         for (Replica replica : replicas) {
-            history.require(Arrays.equals(expected, bytes(replica.machine)), "a replica ended in another state");
+            history.require(Arrays.equals(expected, bytes(replica.machine)), "a replica ended in a different state");
         }
         history.require(history.length() == committed.size(), "not all of the log was applied");
         for (int i = 0; i < COUNTERS; i++) {

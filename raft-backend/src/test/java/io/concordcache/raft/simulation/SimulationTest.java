@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Many seeds of the {@link Simulation}, and some replicas and clients that do wrong.
+ * Runs the {@link Simulation} with many seeds, and with deliberately broken replicas and clients.
  *
- * <p>{@code -Dconcord.simulation.seeds=200000} runs more; {@code -Dconcord.simulation.first=4711} begins there, so that
- * one seed can be run again.
+ * <p>{@code -Dconcord.simulation.seeds=200000} runs more seeds; {@code -Dconcord.simulation.first=4711} sets the first,
+ * to reproduce a failure.
  */
 @Tag("sampled")
 class SimulationTest {
@@ -92,7 +92,7 @@ class SimulationTest {
                 "not known");
     }
 
-    /** What the machine did before clients registered. */
+    /** Canary: treats sequence number 1 from an unknown client as an implicit registration. */
     @Test
     void noticesAReplicaThatTakesASequenceOfOneForANewClient() {
         isNoticed(
@@ -121,19 +121,19 @@ class SimulationTest {
                     }
                 },
                 "replicas disagree",
-                "another state",
+                "different state",
                 "nobody wrote",
                 "never answered");
     }
 
     @Test
     void noticesASnapshotWithoutTheClients() {
-        isNoticed(seed -> restoring(seed, true, false), "replicas disagree", "another state", "not known");
+        isNoticed(seed -> restoring(seed, true, false), "replicas disagree", "different state", "not known");
     }
 
     @Test
     void noticesASnapshotWithoutTheClock() {
-        isNoticed(seed -> restoring(seed, false, true), "replicas disagree", "another state", "served though gone");
+        isNoticed(seed -> restoring(seed, false, true), "replicas disagree", "different state", "served after its removal");
     }
 
     private Simulation restoring(long seed, boolean clock, boolean clients) {
@@ -155,10 +155,10 @@ class SimulationTest {
                     }
                 },
                 "replicas disagree",
-                "another state",
+                "different state",
                 "skipped",
                 "nobody wrote",
-                "served though gone");
+                "served after its removal");
     }
 
     @Test
@@ -168,10 +168,10 @@ class SimulationTest {
         history.changed(0, new Change(Change.Kind.CREATED, 1, Bytes.EMPTY, null, entry, 7));
         history.read(1, 1, Bytes.EMPTY, entry);
         history.changed(1, new Change(Change.Kind.EXPIRED, 1, Bytes.EMPTY, entry, null, 20));
-        assertThatThrownBy(() -> history.read(2, 1, Bytes.EMPTY, entry)).hasMessageContaining("served though gone");
+        assertThatThrownBy(() -> history.read(2, 1, Bytes.EMPTY, entry)).hasMessageContaining("served after its removal");
         Entry longer = Entry.of(Bytes.EMPTY, 7, Expiry.NEVER);
         assertThatThrownBy(() -> history.changed(2, new Change(Change.Kind.TOUCHED, 1, Bytes.EMPTY, null, longer, 21)))
-                .hasMessageContaining("back again");
+                .hasMessageContaining("entry resurrected");
     }
 
     private static CacheMachine copy(CacheMachine from, boolean clock, boolean clients) {
