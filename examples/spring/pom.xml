@@ -78,7 +78,7 @@
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
     </dependency>
-    <!-- makes executable jars -->
+    <!-- builds executable jars -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-loader-tools</artifactId>
@@ -98,7 +98,7 @@
   </dependencies>
 
   <profiles>
-    <!-- what is built only where tests are -->
+    <!-- dependencies needed only by tests -->
     <profile>
       <id>tests</id>
       <activation>
@@ -108,7 +108,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- built before; the test starts its processes -->
+        <!-- built first, because a test launches it -->
         <dependency>
           <groupId>io.concordcache</groupId>
           <artifactId>concord-server</artifactId>

@@ -3,7 +3,7 @@ import javax.cache.CacheManager;
 import javax.cache.Caching;
 import javax.cache.configuration.MutableConfiguration;
 
-/** Ten lines that count visits; the same count, whoever else counts at the same time. */
+/** Counts visits with an atomic update. */
 final class Hello {
     private Hello() {}
 

@@ -9,7 +9,7 @@
       <property name="hibernate.cache.concord.uri" value="concord:local"/>
       <property name="hibernate.cache.region_prefix" value="example"/>
       <property name="hibernate.cache.infinispan.shared" value="false"/>
-      <!-- Hibernate 6.6 looks for a class whenever one is loaded, without end in the class loader of Open Liberty -->
+      <!-- Hibernate 6.6 looks up a class on every class load, which recurses endlessly in Open Liberty -->
       <property name="hibernate.enhancer.enableDirtyTracking" value="false"/>
       <property name="hibernate.enhancer.enableLazyInitialization" value="false"/>
       <property name="hibernate.generate_statistics" value="true"/>

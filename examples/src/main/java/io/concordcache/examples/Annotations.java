@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The annotations of JSR-107 in two processes with CDI: what A computes, B hits. A holds the cache, as a cluster of one
- * member; B is its client. With three members instead, each with the same application, it is the same code.
+ * Demonstrates the JSR-107 annotations in two CDI processes: a result computed on A is a cache hit on B. A is a
+ * single-member cluster and B is its client. The same code works when the application runs as three members.
  */
 public final class Annotations {
     private Annotations() {}
 
-    /** Without arguments the show; with {@code node URI} one of its processes. */
+    /** Runs the example, or with {@code node URI} one of its child processes. */
     public static void main(String[] args) throws Exception {
         if (args.length == 2 && args[0].equals("node")) {
             System.setProperty(QuoteCaches.URI_PROPERTY, args[1]);
@@ -31,7 +31,7 @@ public final class Annotations {
         }
     }
 
-    // A node: does what it reads, a line for each command
+    // Child process: reads one command per line
 
     private static void node() throws IOException {
         try (SeContainer container = SeContainerInitializer.newInstance().initialize()) {
@@ -71,7 +71,7 @@ public final class Annotations {
         return answer + (quotes.calls() > before ? ", computed in " : ", not computed, in ") + millis + " ms";
     }
 
-    // The show
+    // Parent process
 
     static void show(PrintStream out) throws IOException, InterruptedException {
         String member = Cluster.members(List.of("a")).get(0);
@@ -117,7 +117,7 @@ public final class Annotations {
     private static void expectUp(Child node) {
         String said = node.read();
         if (!said.equals("up")) {
-            throw new IllegalStateException("a node answered: " + said);
+            throw new IllegalStateException("unexpected response from a node: " + said);
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** A process that runs a class of the examples, and answers each line with a line. */
+/** A child process that runs an example class and responds to each input line with one output line. */
 final class Child {
     private final Process process;
     private final PrintWriter to;

@@ -25,13 +25,13 @@ import javax.cache.Caching;
 import javax.cache.configuration.MutableConfiguration;
 import org.jspecify.annotations.Nullable;
 
-/** Three members as processes: writes on one, reads on another, the end of the leader, and its return. */
+/** Runs three members as processes: writes on one, reads on another, then kills and restarts the leader. */
 public final class Cluster {
     private static final List<String> IDS = List.of("m1", "m2", "m3");
 
     private Cluster() {}
 
-    /** Without arguments the show; with {@code member URI} one of its processes. */
+    /** Runs the example, or with {@code member URI} one of its child processes. */
     public static void main(String[] args) throws Exception {
         if (args.length == 2 && args[0].equals("member")) {
             member(args[1]);
@@ -43,7 +43,7 @@ public final class Cluster {
         }
     }
 
-    // A member: does what it reads, a line for each command
+    // Child process: reads one command per line
 
     private static void member(String uri) throws IOException {
         // tag::member[]
@@ -81,7 +81,7 @@ public final class Cluster {
         }
     }
 
-    // The show
+    // Parent process
 
     static void show(PrintStream out) throws IOException, InterruptedException {
         Path parent = Files.createTempDirectory("concord-example-");
@@ -131,7 +131,7 @@ public final class Cluster {
         }
     }
 
-    /** The URI of one of the members; its directory lies in the parent. */
+    /** Returns the URI of a member whose data directory is under {@code parent}. */
     public static String uri(List<String> members, String id, Path parent) {
         return "concord:local?members=" + String.join(",", members) + "&member=" + id + "&durability=disk&directory="
                 + parent.resolve(id);
@@ -152,7 +152,7 @@ public final class Cluster {
 
     private static void expect(String wanted, @Nullable String said) {
         if (!wanted.equals(said)) {
-            throw new IllegalStateException("a member answered: " + said);
+            throw new IllegalStateException("unexpected response from a member: " + said);
         }
     }
 
@@ -160,7 +160,7 @@ public final class Cluster {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos) + " ms";
     }
 
-    /** Members of these ids on free ports of this machine. */
+    /** Returns a member list with these ids on free loopback ports. */
     public static List<String> members(List<String> ids) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         List<String> members = new ArrayList<>();
@@ -175,7 +175,7 @@ public final class Cluster {
         return members;
     }
 
-    /** Removes a directory with all that is in it. */
+    /** Deletes a directory recursively. */
     public static void deleteTree(Path root) throws IOException {
         try (Stream<Path> all = Files.walk(root)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {

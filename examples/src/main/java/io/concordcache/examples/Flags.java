@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import javax.cache.CacheManager;
 
-/** A shop whose new checkout is switched on for all instances at once, with OpenFeature. */
+/** Uses OpenFeature to enable a shop's new checkout on all instances at once. */
 public final class Flags {
     private static final int SECONDS = 3;
     private static final int CHANGES = 200;
@@ -36,7 +36,7 @@ public final class Flags {
     }
     // end::application[]
 
-    /** Without arguments the show; with {@code instance URI} one of its processes. */
+    /** Runs the example, or with {@code instance URI} one of its child processes. */
     public static void main(String[] args) throws Exception {
         if (args.length == 2 && args[0].equals("instance")) {
             Instances.serve(args[1], manager -> new Flags(manager)::answer);
@@ -67,7 +67,7 @@ public final class Flags {
         }
     }
 
-    /** Returns whether each change was seen by the next check of each instance. */
+    /** Returns whether every instance saw each change on its next flag evaluation. */
     static boolean show(PrintStream out, int seconds, int changes) throws IOException, InterruptedException {
         try (Instances instances = new Instances(out, Flags.class)) {
             int late = changeAndCheck(instances, changes);
@@ -85,7 +85,7 @@ public final class Flags {
             Timings.print(out, "checks", all);
             Timings.print(out, "checks, the leader is killed", others);
             out.printf(
-                    "%n%,d changes after the end of the leader (%s): %,d checks saw an old value%n",
+                    "%n%,d changes after killing the leader (%s): %,d checks saw an old value%n",
                     changes, leader, lateAfter);
             return late + lateAfter == 0;
         }

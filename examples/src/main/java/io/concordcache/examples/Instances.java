@@ -21,7 +21,7 @@ import java.util.function.Function;
 import javax.cache.CacheManager;
 import javax.cache.Caching;
 
-/** Three instances of an application, each a process and a member of their cluster, which do what they are told. */
+/** Controls three instances of an application, each a child process and a cluster member. */
 final class Instances implements AutoCloseable {
     private static final List<String> IDS = List.of("m1", "m2", "m3");
     private static final String LEADER = "leader";
@@ -30,7 +30,7 @@ final class Instances implements AutoCloseable {
     private final Map<String, Child> running = new TreeMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
-    /** Starts the main class with {@code instance URI} and the arguments, three times. */
+    /** Starts three processes of the main class, passing {@code instance URI} and the arguments. */
     Instances(PrintStream out, Class<?> main, String... arguments) throws IOException {
         List<String> members = Cluster.members(IDS);
         out.println("starting three instances, each a process");
@@ -42,12 +42,12 @@ final class Instances implements AutoCloseable {
         for (Child each : running.values()) {
             String said = each.read();
             if (!said.equals("up")) {
-                throw new IllegalStateException("an instance says: " + said);
+                throw new IllegalStateException("unexpected response from an instance: " + said);
             }
         }
     }
 
-    /** What an instance does: opens the cache manager, and answers each line with a line until its input ends. */
+    /** Runs in the child process: opens the cache manager and responds to each line until end of input. */
     static void serve(String uri, Function<CacheManager, Function<String, String>> application) throws IOException {
         CacheManager manager = Caching.getCachingProvider().getCacheManager(URI.create(uri), null);
         Function<String, String> answer = application.apply(manager);
@@ -59,7 +59,7 @@ final class Instances implements AutoCloseable {
                             ? manager.unwrap(ClusterAdmin.class).status().leader()
                             : answer.apply(line));
         }
-        Runtime.getRuntime().halt(0); // whoever started it has ended
+        Runtime.getRuntime().halt(0); // the parent process has exited
     }
 
     List<String> ids() {
@@ -70,7 +70,10 @@ final class Instances implements AutoCloseable {
         return Objects.requireNonNull(running.get(id)).ask(command);
     }
 
-    /** Tells all that run, at the same time, to do what takes a while. One that is killed meanwhile measures nothing. */
+    /**
+     * Sends a load command to all running instances concurrently. An instance that is killed meanwhile reports no
+     * timings.
+     */
     CompletableFuture<List<Timings>> measure(String command) {
         List<CompletableFuture<String>> answers = running.values().stream()
                 .map(each -> CompletableFuture.supplyAsync(() -> each.ask(command), threads))
@@ -87,7 +90,7 @@ final class Instances implements AutoCloseable {
         return ask(ids().get(0), LEADER);
     }
 
-    /** Ends an instance as a crash does. */
+    /** Kills an instance to simulate a crash. */
     void kill(String id) throws InterruptedException {
         Objects.requireNonNull(running.remove(id)).kill();
     }

@@ -19,7 +19,7 @@ import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
 
-/** An API that lets each customer make so many requests a day, however many instances it has, with Bucket4j. */
+/** Uses Bucket4j to enforce a daily request limit per customer across all instances of an API. */
 public final class Limits {
     private static final int REQUESTS = 10_000;
     private static final int THREADS = 4;
@@ -30,7 +30,7 @@ public final class Limits {
     private final BucketConfiguration plan;
 
     Limits(CacheManager manager, int requestsPerDay) {
-        // A bucket that were evicted would be full again, so the cache has no bound but time.
+        // An evicted bucket would be full again, so entries are removed only by TTL.
         Cache<String, byte[]> cache = manager.createCache(
                 "limits",
                 ConcordConfiguration.builder(String.class, byte[].class)
@@ -48,7 +48,7 @@ public final class Limits {
     }
     // end::application[]
 
-    /** Without arguments the show; with {@code instance URI REQUESTS LEDGER} one of its processes. */
+    /** Runs the example, or with {@code instance URI REQUESTS LEDGER} one of its child processes. */
     public static void main(String[] args) throws Exception {
         if (args.length == 4 && args[0].equals("instance")) {
             int requests = Integer.parseInt(args[2]);
@@ -61,7 +61,10 @@ public final class Limits {
         }
     }
 
-    /** Customers who ask as fast as they can. What was let through is in a file, so that it counts when a process is killed. */
+    /**
+     * Sends requests as fast as possible. Allowed requests are recorded in a file, so the count survives a killed
+     * process.
+     */
     private record Load(Limits limits, Path ledger) {
         String answer(String command) {
             String[] words = command.split(" ", 2);
@@ -82,7 +85,7 @@ public final class Limits {
                 }
                 out.write(1);
             } catch (CacheException | IllegalStateException e) {
-                // Nobody knows whether the request was counted, so it is refused.
+                // The outcome is unknown, so reject the request.
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -107,7 +110,7 @@ public final class Limits {
                 String.valueOf(requests),
                 ledgers.resolve("ledger").toString())) {
             out.printf(
-                    "each customer may make %,d requests a day; %d threads on each instance ask%n", requests, THREADS);
+                    "each customer may make %,d requests a day; %d threads on each instance send requests%n", requests, THREADS);
             instances.measure("spend warm-up").join();
             List<Timings> all = instances.measure("spend anna").join();
             List<Timings> refused = instances.measure("refuse anna").join();
@@ -127,7 +130,7 @@ public final class Limits {
             long bert = count(ledgers, "bert");
             out.printf("%nanna  %,d of %,d requests let through%n", anna, requests);
             out.printf("bert  %,d of %,d requests let through, the leader (%s) was killed%n", bert, requests, leader);
-            // A process that is killed, and a leader that leaves, may take a request of each thread with them.
+            // Killing the leader may lose one in-flight request per thread.
             int lost = 3 * THREADS;
             boolean exact = anna == requests && bert <= requests && bert >= requests - lost;
             out.println(exact ? "exact: never one too many" : "WRONG");

@@ -15,11 +15,11 @@ import javax.cache.event.CacheEntryCreatedListener;
 import javax.cache.event.CacheEntryEvent;
 import javax.cache.event.CacheEntryExpiredListener;
 
-/** The first thirty lines: a cache with a time to live, a listener, an exact counter, and statistics. */
+/** A first example: a cache with a TTL, a listener, an atomic counter and statistics. */
 public final class Quickstart {
     private static final CountDownLatch EXPIRED = new CountDownLatch(1);
 
-    /** Counts the latch down when an entry expires and prints what comes and goes. */
+    /** Prints created and expired events, and counts down the latch on expiry. */
     public static final class Printer
             implements CacheEntryCreatedListener<String, Integer>,
                     CacheEntryExpiredListener<String, Integer>,

@@ -12,10 +12,10 @@ import javax.cache.Caching;
 import javax.cache.annotation.GeneratedCacheKey;
 import javax.cache.configuration.MutableConfiguration;
 
-/** Where the annotations find their caches. Without such a bean they ask the default cache manager. */
+/** Produces the cache manager for the annotations. Without such a bean, they use the default cache manager. */
 @ApplicationScoped
 public class QuoteCaches {
-    /** The manager's URI: a member of a cluster, or a client. */
+    /** The system property that holds the manager's URI, for either a member or a client. */
     static final String URI_PROPERTY = "example.uri";
 
     @Produces

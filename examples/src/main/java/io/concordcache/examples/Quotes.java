@@ -15,7 +15,7 @@ import javax.cache.annotation.CacheRemoveAll;
 import javax.cache.annotation.CacheResult;
 import javax.cache.annotation.CacheValue;
 
-/** A service that takes 300 ms to answer, made fast. */
+/** Caches the results of a service that takes 300 ms per call. */
 @ApplicationScoped
 @CacheDefaults(cacheName = "quotes")
 public class Quotes {
@@ -25,10 +25,10 @@ public class Quotes {
             new ConcurrentHashMap<>(Map.of("tea", new BigDecimal("3.10"), "milk", new BigDecimal("1.25")));
     private final AtomicInteger calls = new AtomicInteger();
 
-    /** What an item costs. */
+    /** The price of an item. */
     public record Quote(String item, BigDecimal price) {}
 
-    /** There is no such item. */
+    /** Thrown for an unknown item. */
     public static final class NotSoldException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -44,28 +44,28 @@ public class Quotes {
     }
     // end::annotations[]
 
-    /** As {@link #quote}; of many callers in the cluster that miss together, one asks. */
+    /** Like {@link #quote}, but concurrent misses anywhere in the cluster call the service only once. */
     @CacheResult
     @ComputeOnce(scope = ComputeOnce.Scope.CLUSTER)
     public Quote quoteOnce(String item) {
         return askTheSlowService(item);
     }
 
-    /** Stores a quote, as if it had been asked for. */
+    /** Updates the price and caches the quote. */
     @CachePut
     public void set(String item, @CacheValue Quote quote) {
         prices.put(item, quote.price());
     }
 
-    /** Lets an item be asked for again. */
+    /** Removes an item's cached quote. */
     @CacheRemove
     public void forget(String item) {}
 
-    /** Lets all items be asked for again. */
+    /** Removes all cached quotes. */
     @CacheRemoveAll
     public void forgetAll() {}
 
-    /** How often the slow service was asked. */
+    /** Returns the number of calls to the slow service. */
     public int calls() {
         return calls.get();
     }

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Replays an access trace through a read-through cache and says how it went. */
+/** Replays an access trace through a read-through cache and reports hit ratio, throughput and latency. */
 @Command(
         name = "examples/run replay",
         description = "Replays an access trace through a read-through cache.",
@@ -59,29 +59,29 @@ public final class Replay implements Callable<Integer> {
     @Option(
             names = "--trace",
             paramLabel = "FILE",
-            description = "32-bit big-endian keys, xz if named so; without it a Zipf workload is generated")
+            description = "file of 32-bit big-endian keys, optionally .xz (default: a generated Zipf workload)")
     private @Nullable Path file;
 
-    @Option(names = "--requests", paramLabel = "N", description = "replay N requests at most")
+    @Option(names = "--requests", paramLabel = "N", description = "replay at most N requests")
     private @Nullable Integer requests;
 
     @Option(
             names = "--max-entries",
             paramLabel = "N",
-            description = "bound of the cache, compared with Caffeine of that size; unbounded without it")
+            description = "maximum cache size; also compares the hit ratio with Caffeine's (default: unbounded)")
     private @Nullable Long maxEntries;
 
     @Option(
             names = "--threads",
             paramLabel = "N",
-            description = "threads, of each member, which share the keys (default: 1)")
+            description = "threads per member; keys are partitioned among them (default: 1)")
     private int threads = 1;
 
     @Option(
             names = "--members",
             paramLabel = "N",
             description =
-                    "replay on a cluster of 3, 5 or 7 members, each a process here; without it on one member alone")
+                    "replay on a cluster of 3, 5 or 7 members, each a local process (default: a single node)")
     private @Nullable Integer members;
 
     @Spec
@@ -95,7 +95,10 @@ public final class Replay implements Callable<Integer> {
         this.out = out;
     }
 
-    /** See {@code --help}; ends the JVM with 0, 1 if the counts are not exact, or 2 for bad arguments. */
+    /**
+     * Runs the command; see {@code --help}. Exits with 0, with 1 if the counts are not exact, or with 2 for bad
+     * arguments.
+     */
     public static void main(String[] args) {
         System.exit(run(System.out, args));
     }
@@ -118,10 +121,10 @@ public final class Replay implements Callable<Integer> {
 
     private Trace trace() {
         if (members != null && members != 3 && members != 5 && members != 7) {
-            throw bad("--members takes 3, 5 or 7; without it one member stands alone");
+            throw bad("--members takes 3, 5 or 7; omit it for a single node");
         }
         if ((requests != null && requests < 1) || (maxEntries != null && maxEntries < 1) || threads < 1) {
-            throw bad("--requests, --max-entries and --threads take numbers from 1");
+            throw bad("--requests, --max-entries and --threads must be at least 1");
         }
         if (file == null) {
             return Trace.zipf(requests == null ? Trace.GENERATED_REQUESTS : requests);
@@ -144,21 +147,21 @@ public final class Replay implements Callable<Integer> {
         return new ConcurrentHistogram(60_000_000_000L, 2);
     }
 
-    /** What stands behind the cache: a value of 100 characters for each key. */
+    /** Returns the backend's value for a key: 100 characters. */
     static String value(int key) {
         return Integer.toHexString(key).repeat(VALUE_LENGTH).substring(0, VALUE_LENGTH);
     }
 
-    /** Whether this thread takes this key, of so many threads that share the keys. */
+    /** Returns whether the key is assigned to this thread when keys are partitioned among {@code threads} threads. */
     static boolean isShareOf(int thread, int threads, int key) {
         return Math.floorMod(Integer.hashCode(key * 0x9E3779B9), threads) == thread;
     }
 
-    /** Loads those values. */
+    /** Loads values from {@link #value}. */
     static final class Backend implements CacheLoader<Integer, String> {
         private final IntConsumer loading;
 
-        /** Tells {@code loading} of each key that is loaded. */
+        /** Creates a loader that passes each loaded key to {@code loading}. */
         Backend(IntConsumer loading) {
             this.loading = loading;
         }
@@ -199,7 +202,7 @@ public final class Replay implements Callable<Integer> {
         }
     }
 
-    /** Each thread takes the keys that fall to it, so that no two load the same key at once and the counts are exact. */
+    /** Partitions the keys among the threads, so that no key is loaded concurrently and the counts are exact. */
     private void replay(Trace trace, Cache<Integer, String> cache) throws InterruptedException {
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try (ProgressBar progress = progress(trace.keys().length)) {
@@ -218,8 +221,8 @@ public final class Replay implements Callable<Integer> {
         }
     }
 
-    /** A bar on the terminal, nothing elsewhere. */
-    @SuppressWarnings("SystemConsoleNull") // from Java 22 on there is a bar in a pipe as well: a blemish
+    /** Creates a progress bar that is shown only on a terminal. */
+    @SuppressWarnings("SystemConsoleNull") // on Java 22 and later the bar may also appear in a pipe, which is harmless
     static ProgressBar progress(long requests) {
         ProgressBarBuilder bar = new ProgressBarBuilder()
                 .setTaskName("replay")
@@ -273,12 +276,12 @@ public final class Replay implements Callable<Integer> {
         out.println(
                 exact
                         ? "exact      loads are the distinct keys, hits all the rest"
-                        : "WRONG      there are %,d distinct keys, so %,d hits were due"
+                        : "WRONG      there are %,d distinct keys, so %,d hits were expected"
                                 .formatted(distinct, total - distinct));
         return exact ? 0 : 1;
     }
 
-    /** What a plain Caffeine of the same size makes of the trace, if there is a size: to compare with. */
+    /** Prints the hit ratio of a plain Caffeine cache of the same size, if the cache is bounded. */
     static void printCaffeine(PrintStream out, Trace trace, @Nullable Long maxEntries) {
         if (maxEntries != null) {
             com.github.benmanes.caffeine.cache.Cache<Integer, Boolean> cache = Caffeine.newBuilder()
@@ -294,7 +297,7 @@ public final class Replay implements Callable<Integer> {
                 }
             }
             out.printf(
-                    "           hit ratio %.2f %% of a plain Caffeine cache of that size, one request after the other%n",
+                    "           hit ratio %.2f %% of a plain Caffeine cache of that size, single-threaded%n",
                     100.0 * hits / trace.keys().length);
         }
     }

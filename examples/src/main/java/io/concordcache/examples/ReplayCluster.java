@@ -21,12 +21,12 @@ import me.tongfei.progressbar.ProgressBar;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** Replays a trace on a cluster whose members are processes here; each takes its share of the requests. */
+/** Replays a trace on a cluster of local processes. Each member executes its share of the requests. */
 final class ReplayCluster {
-    /** A member says something a few times in a second; one from which nothing came for so long is given up. */
-    private static final long PATIENCE_SECONDS = 120;
+    /** Members report progress several times per second; one that is silent for this long is considered failed. */
+    private static final long TIMEOUT_SECONDS = 120;
 
-    private static final long LOOK_SECONDS = 1;
+    private static final long POLL_SECONDS = 1;
     private static final long END_SECONDS = 10;
 
     private final PrintStream out;
@@ -37,7 +37,7 @@ final class ReplayCluster {
     /** Guarded by {@link #nodes}. */
     private boolean ended;
 
-    /** What all members say, in the order in which it came. */
+    /** The output lines of all members, in arrival order. */
     private final BlockingQueue<Said> said = new LinkedBlockingQueue<>();
 
     ReplayCluster(PrintStream out, int members, ReplayMember.Work work) {
@@ -56,13 +56,13 @@ final class ReplayCluster {
 
     private record Said(Node node, String line) {}
 
-    /** One of the processes. A thread reads what it says. */
+    /** A member process, with a thread that reads its output. */
     private static final class Node {
         private final String id;
         private final Process process;
         private final PrintWriter to;
-        private volatile long heardAt = System.nanoTime();
-        /** Requests that it has made, as it said last. */
+        private volatile long lastOutputAt = System.nanoTime();
+        /** The number of completed requests that it last reported. */
         private long done;
 
         Node(String id, List<String> arguments, BlockingQueue<Said> said) throws IOException {
@@ -86,7 +86,7 @@ final class ReplayCluster {
         private void read(BlockingQueue<Said> said) {
             try (BufferedReader from = process.inputReader(StandardCharsets.UTF_8)) {
                 for (String line = from.readLine(); line != null; line = from.readLine()) {
-                    heardAt = System.nanoTime();
+                    lastOutputAt = System.nanoTime();
                     said.add(new Said(this, line));
                 }
                 said.add(new Said(this, ReplayMember.FAILED + " its process ended"));
@@ -96,15 +96,18 @@ final class ReplayCluster {
         }
 
         private boolean isSilent() {
-            return System.nanoTime() - heardAt > TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+            return System.nanoTime() - lastOutputAt > TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         }
     }
 
-    /** Prints how it went. Returns 0, or 1 if a count is wrong or a member failed; all processes are gone then. */
+    /**
+     * Replays the trace, prints the results and stops all processes. Returns 0, or 1 if a count is wrong or a member
+     * failed.
+     */
     int replay(Trace trace) throws IOException, InterruptedException {
         Path parent = Files.createTempDirectory("concord-replay-");
         Thread end = new Thread(() -> end(parent), "replay-end");
-        Runtime.getRuntime().addShutdownHook(end); // of Ctrl-C
+        Runtime.getRuntime().addShutdownHook(end); // for Ctrl-C
         try {
             return replay(trace, parent);
         } catch (FailedException e) {
@@ -120,7 +123,7 @@ final class ReplayCluster {
         }
     }
 
-    /** May be called by several threads, and again; all is gone when it returns. */
+    /** Kills all processes and deletes their directories before returning. Thread-safe and idempotent. */
     private void end(Path parent) {
         synchronized (nodes) {
             ended = true;
@@ -146,7 +149,7 @@ final class ReplayCluster {
         List<String> members = Cluster.members(ids);
         synchronized (nodes) {
             if (ended) {
-                throw new FailedException("it was ended before it began");
+                throw new FailedException("the replay was stopped before it started");
             }
             for (int i = 0; i < ids.size(); i++) {
                 List<String> arguments = new ArrayList<>(List.of(
@@ -180,20 +183,20 @@ final class ReplayCluster {
     }
 
     /**
-     * Waits until each member has said a line that begins with this word; on the way, steps the progress.
+     * Waits until every member has printed a line that starts with {@code word}, updating the progress bar meanwhile.
      *
-     * @return the rest of that line of each, in the order of the members
+     * @return the rest of each of those lines, in member order
      */
     private List<String> awaitAll(String word, @Nullable ProgressBar progress) throws InterruptedException {
         Map<String, String> answers = new HashMap<>();
         while (answers.size() < nodes.size()) {
-            Said next = said.poll(LOOK_SECONDS, TimeUnit.SECONDS);
+            Said next = said.poll(POLL_SECONDS, TimeUnit.SECONDS);
             if (next != null) {
                 hear(next.node, next.line, word, answers, progress);
             }
             for (Node node : nodes) {
                 if (node.isSilent()) {
-                    throw new FailedException("member " + node.id + " says nothing for " + PATIENCE_SECONDS + " s");
+                    throw new FailedException("member " + node.id + " has been silent for " + TIMEOUT_SECONDS + " s");
                 }
             }
         }
@@ -249,16 +252,16 @@ final class ReplayCluster {
                 hits.getValueAtPercentile(50) / 1e3, hits.getValueAtPercentile(99) / 1e3, hits.getMaxValue() / 1e3);
         long retries = results.stream().mapToLong(ReplayMember.Result::retries).sum();
         if (retries > 0) {
-            out.printf("retries    %,d calls that the cluster did not answer in time%n", retries);
+            out.printf("retries    %,d calls retried because the cluster did not respond%n", retries);
         }
         Replay.printHistogram(out, all);
-        out.println("values     each was the right one"); // else the member had failed
+        out.println("values     each was the right one"); // otherwise the member would have failed
     }
 
     /**
-     * Nothing leaves an unbounded cache, so a member loads no key twice, and in the end each member has all keys with
-     * their right values. Several members may load one key at the same time, so the number of loads is not checked more
-     * closely than that.
+     * Checks that no member loaded a key twice and that every member has all keys with the correct values, which holds
+     * because an unbounded cache evicts nothing. Several members may load the same key concurrently, so the total
+     * number of loads is not checked exactly.
      */
     private boolean isExact(Trace trace, List<ReplayMember.Result> results) throws InterruptedException {
         long distinct = trace.distinctKeys();
@@ -269,7 +272,7 @@ final class ReplayCluster {
         for (int i = 0; i < ids.size(); i++) {
             ReplayMember.Result result = results.get(i);
             total += result.hits().getTotalCount() + result.loads();
-            // A call that was made again may have loaded again.
+            // A retried call may have loaded its key again.
             if (result.repeated() > result.retries()) {
                 wrong.add("%s loaded %,d keys again".formatted(ids.get(i), result.repeated()));
             }

@@ -32,16 +32,16 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of the cluster of {@link ReplayCluster}, as a process: replays its share of the requests, and says a line for
- * each thing that happens. Ends when its input does, so never outlives the one that started it.
+ * A member process of {@link ReplayCluster}. Replays its share of the requests and prints one line per event. Exits at
+ * end of input, so it never outlives its parent.
  */
 final class ReplayMember {
-    /** What a member is told. */
+    /** Commands from the parent process. */
     static final String REPLAY = "replay";
 
     static final String COUNT = "count";
 
-    /** What a member says first in a line: how many requests it has made, again and again, and what has happened. */
+    /** Prefixes of output lines: the periodic request count, followed here by the events. */
     static final String AT = "at ";
 
     static final String UP = "up";
@@ -50,10 +50,10 @@ final class ReplayMember {
     static final String FAILED = "failed";
 
     private static final long PROGRESS_MILLIS = 200;
-    /** For how long a call that the cluster does not answer is made again. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** How long a call is retried while the cluster does not respond. */
+    private static final long RETRY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** What is to be replayed, on each of the members. */
+    /** The workload, which is the same for all members. */
     record Work(
             @Nullable Path trace,
             @Nullable Integer requests,
@@ -85,12 +85,12 @@ final class ReplayMember {
     }
 
     /**
-     * How it went at one member.
+     * One member's results.
      *
-     * @param repeated loads of a key that this member had loaded before
-     * @param retries calls made again because the cluster did not answer
-     * @param hits times of the gets that found a value
-     * @param all times of all gets, with the load and the put of those that did not
+     * @param repeated loads of a key that this member had already loaded
+     * @param retries calls retried because the cluster did not respond
+     * @param hits latencies of the gets that were hits
+     * @param all latencies of all gets, including the load and put after a miss
      */
     record Result(double seconds, long loads, long repeated, long retries, Histogram hits, Histogram all) {
         private String line() {
@@ -135,7 +135,7 @@ final class ReplayMember {
     private final AtomicLong repeated = new AtomicLong();
     private final AtomicLong retries = new AtomicLong();
     private final Set<Integer> loaded = ConcurrentHashMap.newKeySet();
-    /** Loads on this thread: a loader runs on the thread that reads. */
+    /** Counts loads per thread; a loader runs on the calling thread. */
     private final ThreadLocal<int[]> loadsHere = ThreadLocal.withInitial(() -> new int[1]);
 
     private final Histogram hits = Replay.histogram();
@@ -147,7 +147,7 @@ final class ReplayMember {
         this.members = members;
     }
 
-    /** Arguments: the URI, which member of how many, and those of {@link Work}. */
+    /** Takes the URI, this member's index, the member count, and the arguments of {@link Work}. */
     public static void main(String[] args) {
         List<String> arguments = List.of(args);
         ReplayMember member = new ReplayMember(
@@ -157,14 +157,16 @@ final class ReplayMember {
         } catch (IOException e) {
             say(FAILED + " " + e);
         }
-        Runtime.getRuntime().halt(0); // nothing is kept, so nothing needs an orderly end
+        Runtime.getRuntime().halt(0); // the data is discarded, so no graceful shutdown is needed
     }
 
     private static void say(String line) {
         System.out.println(line);
     }
 
-    /** Listens and tells how far it is from the first moment on; one thread does the work, one thing after the other. */
+    /**
+     * Reads commands and reports progress, even during startup. A single worker thread executes the commands in order.
+     */
     private void run(URI uri) throws IOException {
         ScheduledExecutorService progress = Executors.newSingleThreadScheduledExecutor();
         var unused = progress.scheduleWithFixedDelay(
@@ -240,7 +242,9 @@ final class ReplayMember {
         }
     }
 
-    /** The members take the requests in turn; the threads of a member share the keys, so no two load one at once. */
+    /**
+     * Members take requests round-robin. Keys are partitioned among a member's threads, so no two load the same key.
+     */
     private void replayKeysOf(int thread, int[] keys, Cache<Integer, String> cache) {
         for (int i = index; i < keys.length; i += members) {
             int key = keys[i];
@@ -261,12 +265,12 @@ final class ReplayMember {
     }
 
     private String get(Cache<Integer, String> cache, int key) {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        long deadline = System.nanoTime() + RETRY_TIMEOUT_NANOS;
         while (true) {
             try {
                 return cache.get(key);
             } catch (CacheUnavailableException | CacheOutcomeUnknownException e) {
-                // Perhaps a leader is being elected. What a get may have written is what it would write again.
+                // A leader election may be in progress. Retrying is safe: the get would load and store the same value.
                 if (System.nanoTime() - deadline >= 0) {
                     throw e;
                 }
@@ -281,7 +285,7 @@ final class ReplayMember {
         }
     }
 
-    /** Entries in the cache as this member sees it, each with its right value. */
+    /** Counts the entries that this member sees, checking each value. */
     private static int count(Cache<Integer, String> cache) {
         int count = 0;
         for (Cache.Entry<Integer, String> entry : cache) {

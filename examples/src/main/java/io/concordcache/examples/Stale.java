@@ -63,7 +63,7 @@ public final class Stale {
         race("coffee", loader -> onA.get("coffee", loader));
     }
 
-    /** Holds A's load between its read of the database and its end, while B changes the row and removes the key. */
+    /** Pauses A's load after it has read the database, while B changes the row and removes the key. */
     private void race(String key, Consumer<Function<String, Integer>> readOnA) {
         AtomicInteger row = new AtomicInteger(10);
         CountDownLatch hasRead = new CountDownLatch(1);

@@ -10,7 +10,7 @@ import javax.management.MBeanServer;
 import javax.management.MalformedObjectNameException;
 import javax.management.ObjectName;
 
-/** Reads a cache's statistics as a monitoring tool would, from the platform's MBean server. */
+/** Reads a cache's statistics from the platform MBean server, as a monitoring tool would. */
 final class Statistics {
     private Statistics() {}
 
@@ -22,7 +22,7 @@ final class Statistics {
             ObjectName name = List.copyOf(found).get(0);
             return JMX.newMXBeanProxy(server, name, CacheStatisticsMXBean.class);
         } catch (MalformedObjectNameException e) {
-            throw new IllegalArgumentException("not a name for an MBean: " + cacheName, e);
+            throw new IllegalArgumentException("invalid MBean name: " + cacheName, e);
         }
     }
 

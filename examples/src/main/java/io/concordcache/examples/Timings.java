@@ -12,10 +12,10 @@ import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Histogram;
 
-/** How long the calls of a load took, in nanoseconds, and how many came in a second. */
+/** The latencies of a series of calls in nanoseconds, and their throughput. */
 record Timings(Histogram nanos, double perSecond) {
 
-    /** Calls again and again on each of so many threads, until that thread is told false. The last call does not count. */
+    /** Repeats the call on each thread until it returns false there. That last call is not recorded. */
     static Timings measure(int threads, BooleanSupplier call) {
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         long started = System.nanoTime();
@@ -40,7 +40,7 @@ record Timings(Histogram nanos, double perSecond) {
         return nanos;
     }
 
-    /** For another process. */
+    /** Encodes these timings as one line for the parent process. */
     String line() {
         ByteBuffer bytes = ByteBuffer.allocate(nanos.getNeededByteBufferCapacity());
         int length = nanos.encodeIntoByteBuffer(bytes);
@@ -57,7 +57,7 @@ record Timings(Histogram nanos, double perSecond) {
         out.printf("%n%-34s %12s %10s %10s %10s%n", "", "per second", "p50", "p99", "p99.9");
     }
 
-    /** A row for what several instances measured at the same time. */
+    /** Prints one row that combines the concurrent measurements of several instances. */
     static void print(PrintStream out, String what, List<Timings> all) {
         Histogram nanos = new Histogram(3);
         all.forEach(each -> nanos.add(each.nanos));

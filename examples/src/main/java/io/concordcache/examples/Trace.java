@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.tukaani.xz.XZInputStream;
 
-/** The keys of a workload, one for each request. */
+/** The keys of a workload, one per request. */
 public final class Trace {
     static final int GENERATED_REQUESTS = 1_000_000;
 
@@ -31,7 +31,7 @@ public final class Trace {
         return description;
     }
 
-    /** One for each request; not a copy. */
+    /** Returns one key per request. The array is not copied. */
     public int[] keys() {
         return keys;
     }
@@ -49,7 +49,7 @@ public final class Trace {
             while (count < limit) {
                 byte[] bytes = in.readNBytes(CHUNK);
                 if (bytes.length % Integer.BYTES != 0) {
-                    throw new EOFException("the trace ends within a number");
+                    throw new EOFException("the trace is truncated in the middle of a key");
                 }
                 int more = Math.min(bytes.length / Integer.BYTES, limit - count);
                 if (more == 0) {
@@ -65,7 +65,10 @@ public final class Trace {
         }
     }
 
-    /** Requests whose keys follow Zipf's law with exponent 1: the k-th most frequent comes 1/k as often as the first. */
+    /**
+     * Generates keys with a Zipf distribution of exponent 1: the k-th most frequent key occurs 1/k as often as the
+     * first.
+     */
     public static Trace zipf(int requests) {
         double[] cumulated = new double[GENERATED_KEYS];
         double sum = 0;

@@ -1,4 +1,4 @@
-/** Runnable programs on the public API; {@code examples/run} starts them, tests run each of them. */
+/** Example programs that use the public API. {@code examples/run} starts them, and tests run each of them. */
 @NullMarked
 package io.concordcache.examples;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.tukaani.xz.LZMA2Options;
 import org.tukaani.xz.XZOutputStream;
 
-/** Every example runs and says what it should. */
+/** Runs every example and checks its output. */
 class ExamplesTest {
     @TempDir
     Path temporary;
@@ -182,7 +182,7 @@ class ExamplesTest {
         assertThat(children()).isEmpty();
     }
 
-    /** The members among these processes: a progress bar starts others for a moment, to see how wide the terminal is. */
+    /** Returns only the member processes; the progress bar briefly starts others to query the terminal width. */
     private static List<ProcessHandle> members(Stream<ProcessHandle> processes) {
         return processes
                 .filter(ProcessHandle::isAlive)
@@ -243,7 +243,7 @@ class ExamplesTest {
         assertThat(before).containsAll(directories());
     }
 
-    /** As Ctrl-C does: the processes of the members end with the program. */
+    /** Simulates Ctrl-C: the member processes must exit with the program. */
     @Test
     @Tag("slow")
     void replayThatIsEndedLeavesNothingBehind() throws Exception {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the README and the pages for users show is code that the tests run. */
+/** Checks that the code shown in the README and the manual is code that the tests run. */
 class ReadmeTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final Pattern BLOCK = Pattern.compile("```(\\w+)\\n(.*?)```", Pattern.DOTALL);
@@ -48,7 +48,7 @@ class ReadmeTest {
                 .toList();
     }
 
-    /** Without indentation and empty lines, so that only the code counts. */
+    /** Strips indentation and blank lines, so that only the code is compared. */
     private static String lines(String text) {
         return String.join(
                 "\n",
@@ -63,7 +63,7 @@ class ReadmeTest {
         }
     }
 
-    /** Whether the source has all lines of the snippet in their order; it may have more between them. */
+    /** Returns whether the source contains all lines of the snippet in order, possibly with others in between. */
     private static boolean has(List<String> source, List<String> snippet) {
         int next = 0;
         for (String line : source) {
@@ -93,7 +93,7 @@ class ReadmeTest {
         }
     }
 
-    /** With fewer requests than there, and a small trace. */
+    /** Uses fewer requests than the manual, and a small trace. */
     @Test
     @Tag("slow")
     void eachReplayOfTheManualRuns(@TempDir Path temporary) throws IOException {
@@ -145,7 +145,7 @@ class ReadmeTest {
                 .allMatch(name -> script.contains("  " + name + ") main="));
     }
 
-    /** To a file that exists, and to a heading that it has. */
+    /** Every link must point to an existing file and heading. */
     @Test
     void linksLeadSomewhere() throws IOException {
         Pattern link = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]*))?\\)");

@@ -4,7 +4,7 @@ import jakarta.persistence.Cacheable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 
-/** Who buys. */
+/** A customer of the shop. */
 @Entity
 @Cacheable
 class Customer {

@@ -6,7 +6,7 @@ import org.hibernate.StatelessSession;
 import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 
-/** The shop's tables, and which of them a key of a trace stands for: its upper five bits are the type of the object. */
+/** Maps trace keys to the shop's tables. The upper five bits of a key are its entity type. */
 final class Database {
     static final List<Class<?>> ENTITIES =
             List.of(Stock.class, Price.class, Customer.class, PurchaseOrder.class, Product.class);
@@ -32,7 +32,7 @@ final class Database {
 
     static Class<?> entity(int key) {
         return switch (key >>> TYPE_SHIFT) {
-            case 0 -> ENTITIES.get(key % ENTITIES.size()); // keys that were made up have no type
+            case 0 -> ENTITIES.get(key % ENTITIES.size()); // generated keys have no type
             case 17 -> Stock.class;
             case 18 -> Price.class;
             case 20 -> Customer.class;

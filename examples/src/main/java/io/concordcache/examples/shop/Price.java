@@ -4,7 +4,7 @@ import jakarta.persistence.Cacheable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 
-/** What a product costs. */
+/** The price of a product. */
 @Entity
 @Cacheable
 class Price {

@@ -4,7 +4,7 @@ import jakarta.persistence.Cacheable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 
-/** Whatever else the shop keeps. */
+/** A product; also represents all entity types that have no table of their own. */
 @Entity
 @Cacheable
 class Product {

@@ -4,7 +4,7 @@ import jakarta.persistence.Cacheable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 
-/** What somebody has bought. */
+/** A customer's order. */
 @Entity
 @Cacheable
 class PurchaseOrder {

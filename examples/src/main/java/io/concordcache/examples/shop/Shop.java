@@ -26,26 +26,26 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Two applications on one database, which read it through Concord; what one commits the other sees at once. */
+/** Runs two applications that share a database and cache it in Concord. Each sees the other's commits immediately. */
 @Command(
         name = "examples/run hibernate",
-        description = "Two applications on one database, with Concord as second-level cache of Hibernate.",
+        description = "Two applications on one database, with Concord as Hibernate's second-level cache.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 public final class Shop implements Callable<Integer> {
     private static final List<String> IDS = List.of("m1", "m2", "m3");
     private static final int BATCH = 1_000;
-    /** Held here, for else their levels are forgotten; what they would say belongs into a log. */
+    /** Strong references, so that the log levels are not lost to GC. These loggers would clutter the output. */
     private static final List<Logger> CHATTY =
             List.of(Logger.getLogger("org.hibernate"), Logger.getLogger("org.apache"));
 
     @Option(
             names = "--trace",
             paramLabel = "FILE",
-            description = "keys whose upper five bits are an object type, such as orm-busy.trace.xz; else made up")
+            description = "keys whose upper five bits are an object type, such as orm-busy.trace.xz (default: generated)")
     private @Nullable Path file;
 
-    @Option(names = "--requests", paramLabel = "N", description = "how many requests (${DEFAULT-VALUE})")
+    @Option(names = "--requests", paramLabel = "N", description = "number of requests (default: ${DEFAULT-VALUE})")
     private int requests = 50_000;
 
     private final PrintStream out;
@@ -54,18 +54,18 @@ public final class Shop implements Callable<Integer> {
         this.out = out;
     }
 
-    /** See {@code --help}; ends the JVM with 0, 1 if something old was read, or 2 for bad arguments. */
+    /** Runs the command; see {@code --help}. Exits with 0, with 1 after a stale read, or with 2 for bad arguments. */
     public static void main(String[] args) {
         System.exit(run(System.out, args));
     }
 
-    /** As {@link #main}, without the end of the JVM. */
+    /** Like {@link #main}, but returns the exit code. */
     public static int run(PrintStream out, String... args) {
         CHATTY.forEach(logger -> logger.setLevel(Level.SEVERE));
         return new CommandLine(new Shop(out)).execute(args);
     }
 
-    /** One application. */
+    /** An application process. */
     private static final class Node {
         private final Process process;
         private final PrintWriter to;
@@ -93,7 +93,7 @@ public final class Shop implements Callable<Integer> {
         String read() throws IOException {
             String line = from.readLine();
             if (line == null) {
-                throw new IllegalStateException("an application ended before it was done");
+                throw new IllegalStateException("an application exited unexpectedly");
             }
             return line;
         }
@@ -108,7 +108,7 @@ public final class Shop implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException, SQLException {
         if (requests < 1 || (file != null && !Files.isRegularFile(file))) {
             System.err.println(
-                    "hibernate: " + (requests < 1 ? "--requests takes a number from 1" : "no such file: " + file));
+                    "hibernate: " + (requests < 1 ? "--requests must be at least 1" : "no such file: " + file));
             return CommandLine.ExitCode.USAGE;
         }
         Trace trace = file == null ? Trace.zipf(requests) : Trace.read(file, requests);
@@ -160,7 +160,7 @@ public final class Shop implements Callable<Integer> {
                 }
             });
         }
-        // A stock whatever the trace.
+        // Ensure that a stock row exists, even if the trace has none.
         filler.inStatelessTransaction(session -> {
             if (session.get(Stock.class, stock(trace)) == null) {
                 Stock stock = new Stock();
@@ -169,7 +169,7 @@ public final class Shop implements Callable<Integer> {
             }
         });
         out.printf(
-                "database   %,d rows in %d tables, those that %s names%n",
+                "database   %,d rows in %d tables, for the keys of %s%n",
                 keys.length, Database.ENTITIES.size(), trace.description());
     }
 

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import org.hibernate.SessionFactory;
 import org.hibernate.stat.CacheRegionStatistics;
 
-/** One application of the shop, as a process: does what it reads, and says a line or more for each command. */
+/** An application process of the shop. Reads one command per line and prints one or more lines in response. */
 final class ShopNode {
-    /** One request in so many changes what it reads, if that is a stock. */
+    /** One in this many requests for a stock updates it. */
     private static final int CHANGE_EVERY = 100;
 
     private final SessionFactory factory;
@@ -26,7 +26,10 @@ final class ShopNode {
         this.nodes = nodes;
     }
 
-    /** Arguments: the database, the store, the trace or "-", how many requests, which node of how many. */
+    /**
+     * Takes the database URL, the store URI, the trace file or "-", the request count, this node's index and the node
+     * count.
+     */
     public static void main(String[] args) throws IOException {
         int requests = Integer.parseInt(args[3]);
         Trace trace = args[2].equals("-") ? Trace.zipf(requests) : Trace.read(Path.of(args[2]), requests);
@@ -38,7 +41,7 @@ final class ShopNode {
                 node.answer(line.split(" ", -1));
             }
         }
-        Runtime.getRuntime().halt(0); // nothing is kept, so nothing needs an orderly end
+        Runtime.getRuntime().halt(0); // the data is discarded, so no graceful shutdown is needed
     }
 
     private void answer(String[] words) {

@@ -4,7 +4,7 @@ import jakarta.persistence.Cacheable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 
-/** How much there is of a product. */
+/** The stock level of a product. */
 @Entity
 @Cacheable
 class Stock {

@@ -16,7 +16,7 @@ import jakarta.ws.rs.core.MediaType;
 import org.hibernate.SessionFactory;
 import org.hibernate.stat.Statistics;
 
-/** Countries over HTTP, and what the second-level cache has spared. */
+/** Serves countries and second-level cache statistics over HTTP. */
 @Path("countries")
 @Produces(MediaType.TEXT_PLAIN)
 @RequestScoped

@@ -2,5 +2,5 @@ package io.concordcache.examples.jakarta;
 
 import java.math.BigDecimal;
 
-/** What something costs. */
+/** The price of an item. */
 public record Quote(String item, BigDecimal price) {}

@@ -1,4 +1,4 @@
-/** A web application for servers of Jakarta EE, with Concord behind the annotations of JSR-107 and behind Hibernate. */
+/** A Jakarta EE web application that uses Concord for the JSR-107 annotations and as Hibernate's second-level cache. */
 @NullMarked
 package io.concordcache.examples.jakarta;
 

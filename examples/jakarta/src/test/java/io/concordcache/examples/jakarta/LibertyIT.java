@@ -7,7 +7,7 @@ import java.nio.file.StandardCopyOption;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** The application in Open Liberty, which is given Hibernate as a library. */
+/** Runs the application in Open Liberty, with Hibernate added as a library. */
 class LibertyIT extends ServerContract {
     private static Server server;
 

@@ -17,7 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A server in a process of its own, with the application in it. */
+/** An application server process with the application deployed. */
 final class Server implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(5);
 
@@ -25,7 +25,7 @@ final class Server implements AutoCloseable {
     private final Process process;
     private final String address;
 
-    /** Starts a server that will listen at this port of the loopback address, and awaits the application. */
+    /** Starts a server that listens on this loopback port, and waits for the application. */
     Server(int port, Path log, ProcessBuilder command) throws IOException {
         address = "http://127.0.0.1:" + port + "/";
         process = command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
@@ -58,7 +58,7 @@ final class Server implements AutoCloseable {
         successful(call("DELETE", path, ""));
     }
 
-    /** The same of the address that the server has for administration. */
+    /** Sends a request to the server's management address. */
     String get(int port, String path) throws Exception {
         return successful(send(URI.create("http://127.0.0.1:" + port + "/" + path), "GET", ""));
     }
@@ -83,7 +83,7 @@ final class Server implements AutoCloseable {
                 HttpResponse.BodyHandlers.ofString());
     }
 
-    /** Ends the server, which a script may have started. */
+    /** Stops the server, which may be the child of a launcher script. */
     @Override
     public void close() {
         List<ProcessHandle> all = process.descendants().toList();

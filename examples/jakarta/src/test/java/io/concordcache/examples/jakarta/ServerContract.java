@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** What the application does in each server. */
+/** Tests that must pass on every application server. */
 abstract class ServerContract {
-    /** The server, running. */
+    /** Returns the running server. */
     abstract Server server();
 
-    /** What MicroProfile Health says of readiness. */
+    /** Returns the MicroProfile Health readiness response. */
     abstract String ready() throws Exception;
 
     @Test

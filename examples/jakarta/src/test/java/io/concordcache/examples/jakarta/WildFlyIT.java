@@ -7,7 +7,7 @@ import java.nio.file.StandardCopyOption;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** The application in WildFly, with the Hibernate of the server. */
+/** Runs the application in WildFly, with the server's own Hibernate. */
 class WildFlyIT extends ServerContract {
     private static Server server;
     private static int management;

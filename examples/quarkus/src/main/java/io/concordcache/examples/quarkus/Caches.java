@@ -8,7 +8,7 @@ import javax.cache.CacheManager;
 import javax.cache.Caching;
 import javax.cache.annotation.GeneratedCacheKey;
 
-/** The cache manager of the application, which the annotations find, too. */
+/** Produces the application's cache manager, which the caching annotations also use. */
 class Caches {
     @Produces
     @ApplicationScoped

@@ -10,7 +10,7 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.MediaType;
 import javax.cache.CacheManager;
 
-/** Quotes over HTTP, and what the cache has spared. */
+/** Serves quotes and cache statistics over HTTP. */
 @Path("quotes")
 @Produces(MediaType.TEXT_PLAIN)
 public class QuoteResource {

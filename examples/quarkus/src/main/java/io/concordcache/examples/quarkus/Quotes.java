@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheResult;
 
-/** A slow service, cached by the annotations of JSR-107. */
+/** A slow service, cached with the JSR-107 annotations. */
 @ApplicationScoped
 public class Quotes {
     private final AtomicInteger asked = new AtomicInteger();
@@ -19,10 +19,10 @@ public class Quotes {
 
     @CacheRemove(cacheName = "quotes")
     public void forget(String item) {
-        // the annotation does it
+        // the annotation removes the entry
     }
 
-    /** How often the service itself was asked. */
+    /** Returns the number of calls that were not served from the cache. */
     public int asked() {
         return asked.get();
     }

@@ -9,7 +9,7 @@ import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
 
-/** Whether the store can serve, as MicroProfile Health shows it. */
+/** Reports the store's readiness to MicroProfile Health. */
 @Readiness
 @ApplicationScoped
 public class StoreHealth implements HealthCheck {

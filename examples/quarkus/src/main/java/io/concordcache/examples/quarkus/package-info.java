@@ -1,4 +1,4 @@
-/** Quarkus with Concord behind the annotations of JSR-107. */
+/** A Quarkus application that uses Concord for the JSR-107 annotations. */
 @NullMarked
 package io.concordcache.examples.quarkus;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The packaged application in a process of its own, asked over HTTP. */
+/** Runs the packaged application as a process and tests it over HTTP. */
 class QuarkusIT {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 

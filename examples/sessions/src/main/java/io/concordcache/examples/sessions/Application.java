@@ -9,11 +9,11 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Remembers in the session what its user has done. Who has not logged in gets Spring Security's own page for that. */
+/** Stores attributes in the user's session. Unauthenticated users get Spring Security's default login page. */
 @SpringBootApplication
 @RestController
 public class Application {
-    /** Serves until it is told to end. */
+    /** Starts the application and prints its port. */
     public static void main(String[] args) {
         var application = SpringApplication.run(Application.class, args);
         System.out.println("serving " + application.getEnvironment().getProperty("local.server.port"));

@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user who logs in once and then opens page after page. The parts of a page come by requests at the same time, each from any of the
- * instances, and each changes something else in the session.
+ * Simulates a user who logs in once and then keeps opening pages. Each page consists of concurrent requests to random
+ * instances, and each request changes a different session attribute.
  */
 final class Browser implements Runnable {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -33,27 +33,27 @@ final class Browser implements Runnable {
     private static final int UNAVAILABLE = 503;
 
     private final List<Instance> instances;
-    private final BooleanSupplier goesOn;
+    private final BooleanSupplier keepRunning;
     private final Queue<Long> nanos;
     private final AtomicInteger logouts;
     private final AtomicInteger lost;
     private volatile String cookie = "none=";
 
     /**
-     * A user with an empty browser.
+     * Creates a user without a session.
      *
-     * @param nanos takes how long each request took
-     * @param logouts counts how often he had to log in again
-     * @param lost counts what the session has forgotten
+     * @param nanos collects the latency of each request
+     * @param logouts counts redirects to the login page
+     * @param lost counts lost session attributes
      */
     Browser(
             List<Instance> instances,
-            BooleanSupplier goesOn,
+            BooleanSupplier keepRunning,
             Queue<Long> nanos,
             AtomicInteger logouts,
             AtomicInteger lost) {
         this.instances = instances;
-        this.goesOn = goesOn;
+        this.keepRunning = keepRunning;
         this.nanos = nanos;
         this.logouts = logouts;
         this.lost = lost;
@@ -62,7 +62,7 @@ final class Browser implements Runnable {
     @Override
     public void run() {
         login();
-        for (int page = 0; goesOn.getAsBoolean(); page++) {
+        for (int page = 0; keepRunning.getAsBoolean(); page++) {
             String now = String.valueOf(page);
             List<CompletableFuture<HttpResponse<String>>> parts = IntStream.range(0, PARTS)
                     .mapToObj(part ->
@@ -82,12 +82,12 @@ final class Browser implements Runnable {
     private void login() {
         Matcher token = TOKEN.matcher(open("/login", null).body());
         if (!token.find()) {
-            throw new IllegalStateException("the page for logins has no token");
+            throw new IllegalStateException("the login page has no CSRF token");
         }
         open("/login", "username=ann&password=secret&_csrf=" + token.group(1));
     }
 
-    /** Asks the instances in any order until one answers, as a balancer before them does. */
+    /** Tries the instances in random order until one responds, as a load balancer does. */
     private HttpResponse<String> open(String path, @Nullable String form) {
         List<Instance> order = new ArrayList<>(instances);
         Collections.shuffle(order);
@@ -110,7 +110,7 @@ final class Browser implements Runnable {
                 }
             } catch (IOException e) {
                 if (i > 1_000) {
-                    throw new IllegalStateException("no instance answers", e);
+                    throw new IllegalStateException("no instance responds", e);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -122,7 +122,7 @@ final class Browser implements Runnable {
     private void took(HttpResponse<String> response, boolean isLogin) {
         response.headers().firstValue("Set-Cookie").ifPresent(set -> cookie = set.split(";", 2)[0]);
         if (!isLogin && response.statusCode() == REDIRECT) {
-            logouts.incrementAndGet(); // to the page for logins
+            logouts.incrementAndGet(); // redirected to the login page
         }
     }
 }

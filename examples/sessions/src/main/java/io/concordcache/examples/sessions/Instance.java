@@ -19,7 +19,9 @@ final class Instance {
     private Process process;
     private volatile int port;
 
-    /** Begins to start. The first time it serves when the others have started, too. */
+    /**
+     * Launches the process without waiting. On its first start, it serves only once the other instances have started.
+     */
     Instance(String members, String member, Path directory) throws IOException {
         command = List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -41,7 +43,7 @@ final class Instance {
                 .start();
     }
 
-    /** Waits until it serves. */
+    /** Waits until the instance serves requests. */
     void await() {
         BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
         try {
@@ -54,15 +56,15 @@ final class Instance {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        throw new IllegalStateException("an instance has ended before it served");
+        throw new IllegalStateException("an instance exited during startup");
     }
 
-    /** Where it serves, or did before it ended. */
+    /** Returns the HTTP port that the instance last reported. */
     int port() {
         return port;
     }
 
-    /** What it answers to the user without a browser. */
+    /** Sends a GET request with basic authentication and returns the response body. */
     String ask(String path) throws IOException, InterruptedException {
         String user = Base64.getEncoder().encodeToString("ann:secret".getBytes(StandardCharsets.UTF_8));
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
@@ -73,7 +75,7 @@ final class Instance {
                 .body();
     }
 
-    /** Replaces it as a deployment does. */
+    /** Shuts the instance down gracefully and starts it again, as a rolling deployment does. */
     void restart() throws IOException, InterruptedException {
         process.destroy();
         process.waitFor();

@@ -8,7 +8,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Times the repository of an instance, beside Spring Session's own that keeps sessions in a map. */
+/** Times this instance's session repository, with Spring Session's {@code MapSessionRepository} as the baseline. */
 @RestController
 class Measure {
     static final int SAVES = 20_000;

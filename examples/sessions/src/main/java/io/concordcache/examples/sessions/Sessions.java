@@ -20,25 +20,25 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.springframework.util.FileSystemUtils;
 
-/** Replaces all three instances of the application, one after the other, while users are at work. */
+/** Performs a rolling restart of the application's three instances while users are active. */
 public final class Sessions {
     private static final int USERS = 4;
 
     private Sessions() {}
 
     /**
-     * What came of it.
+     * The outcome of a run.
      *
-     * @param requests that were answered
-     * @param logouts how often a user had to log in again
-     * @param lost what sessions have forgotten
+     * @param requests the number of completed requests
+     * @param logouts the number of redirects to the login page
+     * @param lost the number of lost session attributes
      */
     record Result(int requests, int logouts, int lost) {}
 
-    /** Shows it. */
+    /** Runs the example. */
     public static void main(String[] args) throws Exception {
         var unused = show(System.out, Measure.SAVES);
-        System.exit(0); // threads of clients may still be there
+        System.exit(0); // HTTP client threads may still be running
     }
 
     static Result show(PrintStream out, int timedSaves) throws Exception {

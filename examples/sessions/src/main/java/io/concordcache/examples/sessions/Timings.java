@@ -6,13 +6,13 @@ import java.util.Locale;
 import java.util.function.IntConsumer;
 
 /**
- * How long calls took.
+ * The latency and throughput of a series of calls.
  *
- * @param sorted in nanoseconds, the quickest first
- * @param perSecond how many there were
+ * @param sorted the latencies in nanoseconds, in ascending order
+ * @param perSecond calls per second
  */
 record Timings(List<Long> sorted, double perSecond) {
-    /** Has a call done so many times on this thread, after as many that do not count. */
+    /** Times {@code calls} calls on this thread, after the same number of warm-up calls. */
     static Timings of(int calls, IntConsumer call) {
         for (int i = 0; i < calls; i++) {
             call.accept(i);

@@ -1,4 +1,4 @@
-/** Users that stay logged in while the instances of an application are replaced. */
+/** Shows that users stay logged in during a rolling restart of the application. */
 @NullMarked
 package io.concordcache.examples.sessions;
 

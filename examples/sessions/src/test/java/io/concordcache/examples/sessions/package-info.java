@@ -1,4 +1,4 @@
-/** The example is run, and what it shows is checked. */
+/** Runs the example and checks its results. */
 @NullMarked
 package io.concordcache.examples.sessions;
 

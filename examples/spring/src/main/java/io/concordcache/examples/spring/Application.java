@@ -6,7 +6,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Starts, shows what the caches do, and ends; with the argument {@code --serve} it stays, for a browser to ask. */
+/** Demonstrates the caches and exits. With {@code --serve}, it keeps serving HTTP requests. */
 @SpringBootApplication
 @EnableCaching
 public class Application {

@@ -7,7 +7,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
 
-/** What both caches and the session keep, over HTTP. */
+/** HTTP endpoints that use the method cache, the second-level cache and the session. */
 @RestController
 class Pages {
     private final Quotes quotes;

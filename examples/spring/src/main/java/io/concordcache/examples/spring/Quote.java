@@ -2,5 +2,5 @@ package io.concordcache.examples.spring;
 
 import java.math.BigDecimal;
 
-/** What something costs. */
+/** The price of an item. */
 record Quote(String item, BigDecimal price) {}

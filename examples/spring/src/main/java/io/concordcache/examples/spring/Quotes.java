@@ -6,7 +6,7 @@ import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.stereotype.Service;
 
-/** A slow service, cached by Spring's own annotations. */
+/** A slow service, cached with Spring's annotations. */
 @Service
 class Quotes {
     private final AtomicInteger asked = new AtomicInteger();
@@ -19,10 +19,10 @@ class Quotes {
 
     @CacheEvict("quotes")
     public void forget(String item) {
-        // the annotation does it
+        // the annotation removes the entry
     }
 
-    /** How often the service itself was asked. */
+    /** Returns the number of calls that were not served from the cache. */
     public int asked() {
         return asked.get();
     }

@@ -7,7 +7,7 @@ import org.hibernate.stat.Statistics;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.stereotype.Component;
 
-/** Shows both caches at work. */
+/** Demonstrates the method cache and the second-level cache. */
 @Component
 class Tour implements CommandLineRunner {
     private final Quotes quotes;

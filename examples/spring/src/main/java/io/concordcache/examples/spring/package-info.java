@@ -1,4 +1,4 @@
-/** Spring Boot with Concord as its cache and as Hibernate's. */
+/** A Spring Boot application that uses Concord as its cache and as Hibernate's second-level cache. */
 @NullMarked
 package io.concordcache.examples.spring;
 

@@ -26,12 +26,12 @@ import org.springframework.data.domain.PageRequest;
 import org.springframework.data.domain.Pageable;
 import org.springframework.data.domain.Sort;
 
-/** Spring's annotations with the settings of the manual: what is cached is not computed again, what is forgotten is. */
+/** Tests Spring's annotations with the manual's settings: cached results are reused, evicted ones are recomputed. */
 class CachedMethodsTest {
     private static final Quote CHEAP = new Quote("tea", new BigDecimal("3.10"));
     private static final Quote DEAR = new Quote("tea", new BigDecimal("4.00"));
 
-    /** Answers what it is told to, and counts. */
+    /** Returns a configurable result and counts its calls. */
     @CacheConfig(cacheNames = "quotes")
     static class Shop {
         private @Nullable Quote answer;
@@ -142,7 +142,7 @@ class CachedMethodsTest {
         application.close();
     }
 
-    /** Equal each time, and never the same instance. */
+    /** Returns an equal but distinct instance on each call. */
     private static LocalDate day() {
         return LocalDate.parse("2026-02-28");
     }
@@ -179,7 +179,7 @@ class CachedMethodsTest {
                 () -> shop.forget("tea", day(), day(), null));
     }
 
-    /** Of a quote and of none, which is a result like any other. */
+    /** Checks both a quote and null, which is cached like any other result. */
     private static void assertCached(
             Supplier<@Nullable Quote> quote, Supplier<@Nullable Quote> change, Runnable forget) {
         for (Quote first : Arrays.asList(CHEAP, null)) {

@@ -26,7 +26,7 @@ class ClusterActuatorTest {
                     log.toString(),
                     "logging.pattern.file",
                     "%level %logger %msg%n",
-                    // The members are here for the test alone, and began before Spring set the levels.
+                    // The members exist only for this test, and started before Spring set the log levels.
                     "logging.level.org.apache.ratis",
                     "off");
             try (ConfigurableApplicationContext application = ManualApplication.start(properties)) {

@@ -14,11 +14,11 @@ import org.springframework.boot.loader.tools.Library;
 import org.springframework.boot.loader.tools.LibraryScope;
 import org.springframework.boot.loader.tools.Repackager;
 
-/** An application with its class path in one file, as Spring Boot's plugin of Maven makes it. */
+/** Packages the application as an executable jar, as Spring Boot's Maven plugin does. */
 final class ExecutableJar {
     private ExecutableJar() {}
 
-    /** Without tests and what only they need. */
+    /** Excludes tests and test dependencies. */
     static Path of(Class<?> application, Path directory) throws IOException {
         Path own = Path.of(
                 application.getProtectionDomain().getCodeSource().getLocation().getPath());

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The manual's way to three servers and an application on them, word by word in a shell, on ports that are free. */
+/** Runs the manual's commands for three servers and an application verbatim in a shell, on free ports. */
 @Tag("system")
 class FirstStepsTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
@@ -36,7 +36,7 @@ class FirstStepsTest {
 
     FirstStepsTest() throws IOException {}
 
-    /** What a reader of this text would type; without the build, which was before. */
+    /** Returns the commands that a reader would type, except for the build, which has already run. */
     private List<String> typed(String manual, Path directory) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> blocks = new ArrayList<>();
@@ -83,7 +83,7 @@ class FirstStepsTest {
         return free;
     }
 
-    /** Reads what the shell and all that it has started say, until so many lines were like this. */
+    /** Reads the output of the shell and its children until the given number of lines have matched. */
     private void await(BufferedReader out, String like, int times) throws IOException {
         Pattern pattern = Pattern.compile(like);
         int left = times;
@@ -110,7 +110,7 @@ class FirstStepsTest {
                 .directory(ROOT.toFile())
                 .redirectErrorStream(true)
                 .start();
-        // Else it would be read for ever when it does not say what it should.
+        // Otherwise reading would block forever if the expected output never appears.
         CompletableFuture.delayedExecutor(4, TimeUnit.MINUTES).execute(() -> end(shell));
         try (PrintWriter in = new PrintWriter(shell.outputWriter(StandardCharsets.UTF_8), true);
                 BufferedReader out = shell.inputReader(StandardCharsets.UTF_8)) {

@@ -24,7 +24,7 @@ final class ManualApplication {
 
     private ManualApplication() {}
 
-    /** The lines of {@code application.yml} that the manual shows first, as properties. */
+    /** Returns the manual's first {@code application.yml} as properties. */
     static Map<String, String> properties() throws IOException {
         String page = Files.readString(
                 Path.of("").toAbsolutePath().getParent().getParent().resolve("docs/frameworks.md"));
@@ -42,12 +42,12 @@ final class ManualApplication {
         return properties;
     }
 
-    /** With a database of its own, further beans, and properties that count more than those of the manual. */
+    /** Starts the application with its own database, extra beans, and properties that override the manual's. */
     static ConfigurableApplicationContext start(Map<String, String> more, Class<?>... beans) throws IOException {
         Map<String, String> properties = properties();
         properties.put("spring.datasource.url", "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
         properties.putAll(more);
-        // As arguments they count more than what the example's own file says.
+        // Command-line arguments override the example's own configuration file.
         String[] arguments = properties.entrySet().stream()
                 .map(each -> "--" + each.getKey() + "=" + each.getValue())
                 .toArray(String[]::new);

@@ -35,7 +35,7 @@ final class Members implements AutoCloseable {
         starts.forEach(start -> start.orTimeout(60, TimeUnit.SECONDS).join());
     }
 
-    /** The addresses with these ports, as settings take them. */
+    /** Returns the addresses for these ports in settings syntax. */
     static String list(List<Integer> ports) {
         return ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     }
@@ -51,7 +51,7 @@ final class Members implements AutoCloseable {
         return sockets.stream().map(ServerSocket::getLocalPort).toList();
     }
 
-    /** By which an application becomes a client. */
+    /** Returns the configuration that makes an application a client. */
     String servers() {
         return servers;
     }

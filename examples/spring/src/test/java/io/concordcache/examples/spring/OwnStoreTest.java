@@ -12,7 +12,7 @@ import javax.cache.Caching;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** How an application asks its own store, as the page on the admin port shows it. */
+/** Tests that an application can query its own store, as the manual's admin page shows. */
 @Timeout(60)
 class OwnStoreTest {
     @Test

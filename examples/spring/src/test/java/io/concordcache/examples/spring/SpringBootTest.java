@@ -25,7 +25,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** Spring Boot with exactly the properties that the manual shows. */
 @Tag("slow")
 class SpringBootTest {
-    /** What two applications in one JVM have in common: without a directory each has a store of its own. */
+    /** Shared by two applications in one JVM; without a common directory, each would have its own store. */
     private static Map<String, String> shared(Path directory) {
         return Map.of(
                 "concord.durability",
