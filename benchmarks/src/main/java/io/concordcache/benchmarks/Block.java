@@ -3,14 +3,14 @@ package io.concordcache.benchmarks;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A part of a report, which can be shown as Markdown and as HTML. */
+/** An element of a report, rendered as Markdown or HTML. */
 sealed interface Block {
-    /** With the line break at its end. */
+    /** Renders this block, with a trailing newline. */
     String toMarkdown();
 
     String toHtml();
 
-    /** A title; level 1 is that of the whole report. */
+    /** A heading; level 1 is the report's title. */
     record Heading(int level, String text) implements Block {
         @Override
         public String toMarkdown() {
@@ -23,7 +23,7 @@ sealed interface Block {
         }
     }
 
-    /** Sentences. */
+    /** A paragraph. */
     record Text(String text) implements Block {
         @Override
         public String toMarkdown() {
@@ -36,7 +36,7 @@ sealed interface Block {
         }
     }
 
-    /** A command. */
+    /** A shell command. */
     record Code(String text) implements Block {
         @Override
         public String toMarkdown() {
@@ -49,7 +49,7 @@ sealed interface Block {
         }
     }
 
-    /** Rows that are as long as the header. */
+    /** A table. Each row has as many cells as the header. */
     record Table(List<String> header, List<List<String>> rows) implements Block {
         @Override
         public String toMarkdown() {
@@ -77,7 +77,7 @@ sealed interface Block {
         }
     }
 
-    /** Charts beside each other; Markdown goes without. */
+    /** Charts side by side; omitted in Markdown. */
     record Charts(List<Chart> charts) implements Block {
         @Override
         public String toMarkdown() {

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Other processes that keep all cores busy, one for each core. They end when the driver does, however that ends. */
+/** Keeps all CPUs busy with one spinning process per core. The processes exit with the driver, even if it crashes. */
 final class Busy implements AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
 
-    /** Starts them. */
+    /** Starts the processes. */
     Busy() throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
@@ -22,7 +22,7 @@ final class Busy implements AutoCloseable {
         }
     }
 
-    /** Is one of them: computes until the standard input ends. */
+    /** Spins until standard input is closed. */
     public static void main(String[] args) throws IOException {
         Thread thread = new Thread(() -> {
             while (true) {
@@ -32,7 +32,7 @@ final class Busy implements AutoCloseable {
         thread.setDaemon(true);
         thread.start();
         while (System.in.read() >= 0) {
-            // nobody says anything
+            // wait for end of input
         }
     }
 

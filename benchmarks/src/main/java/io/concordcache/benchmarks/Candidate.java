@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A system that can be measured. */
+/** A system under test. */
 public enum Candidate {
     CONCORD(
             "concord",
@@ -112,21 +112,21 @@ public enum Candidate {
             Reads.LATEST,
             "of the JDK, values as byte arrays; for the heap");
 
-    /** What a system consists of. */
+    /** The topology of a system. */
     enum Kind {
-        /** Members, one of which leads. */
+        /** A cluster with a leader. */
         RAFT,
-        /** Members that are all the same. */
+        /** A cluster of equal peers. */
         CLUSTER,
         /** One JVM. */
         LOCAL
     }
 
-    /** What a get may return. */
+    /** The consistency of a get. */
     enum Reads {
-        /** The latest value that was acknowledged, as long as nothing fails. */
+        /** Returns the latest acknowledged value, in the absence of failures. */
         LATEST,
-        /** What the local replica has, maybe an older one. */
+        /** Returns the local replica's value, which may be stale. */
         REPLICA
     }
 
@@ -159,18 +159,18 @@ public enum Candidate {
         this.how = how;
     }
 
-    /** As on the command line. */
+    /** Returns the name used on the command line. */
     @Override
     public String toString() {
         return id;
     }
 
-    /** As people read it. */
+    /** Returns the display name. */
     public String title() {
         return title;
     }
 
-    /** How it is used. */
+    /** Describes how the system is configured. */
     public String how() {
         return how;
     }
@@ -179,22 +179,21 @@ public enum Candidate {
         return kind == Kind.LOCAL;
     }
 
-    /** A program that has to be on the path. */
+    /** Returns the external program that must be on the PATH, if any. */
     Optional<String> program() {
         return this == REDISSON ? Optional.of("redis-server") : Optional.empty();
     }
 
-    /** Whether its entries are in the heaps of its members, and can be put there in reasonable time. */
+    /** Returns whether entries live on the members' heaps and can be bulk-loaded in reasonable time. */
     boolean isOnHeap() {
         return this != REDISSON && this != IGNITE && hasPutAll();
     }
 
-    /** Whether it can put many at once. */
     boolean hasPutAll() {
         return this != JGROUPS_RAFT;
     }
 
-    /** Whether it is there for the heap only. */
+    /** Returns whether the system is used only for the heap measurement. */
     boolean isForHeapOnly() {
         return this == MAP;
     }
@@ -207,17 +206,17 @@ public enum Candidate {
         return kind == Kind.RAFT;
     }
 
-    /** The class that adapts a member in an application. */
+    /** Returns the adapter class for an embedded member. */
     String subject() {
         return subject;
     }
 
-    /** The class that adapts a member that serves clients alone. */
+    /** Returns the adapter class for a standalone server. */
     String server() {
         return this == CONCORD ? ConcordServerSubject.class.getName() : subject;
     }
 
-    /** The class that adapts a client, empty if clients are not measured. */
+    /** Returns the adapter class for a client, or an empty string if clients are not measured. */
     String client() {
         return switch (this) {
             case CONCORD -> ConcordClientSubject.class.getName();
@@ -226,22 +225,22 @@ public enum Candidate {
         };
     }
 
-    /** Its adapter, if it is on the class path of this JVM. */
+    /** Instantiates the adapter, which must be on this JVM's class path. */
     public Subject newSubject() throws ReflectiveOperationException {
         return Class.forName(subject).asSubclass(Subject.class).getConstructor().newInstance();
     }
 
-    /** The folder of its own under {@code peers}, empty if it is on the class path of the driver. */
+    /** Returns the module under {@code peers}, or an empty string if the system is on the driver's class path. */
     String module() {
         return module;
     }
 
-    /** How the name of its jar begins, up to the version. */
+    /** Returns the prefix of the jar's name, up to the version. */
     String artifact() {
         return artifact;
     }
 
-    /** What its JVM is told beyond what all are. */
+    /** Returns the additional JVM arguments that this system needs. */
     List<String> jvmArguments() {
         return switch (this) {
             case HAZELCAST ->

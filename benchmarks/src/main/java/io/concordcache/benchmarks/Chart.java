@@ -7,10 +7,10 @@ import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 
 /**
- * Lines in a plane, as inline SVG; the height is logarithmic.
+ * A line chart with a logarithmic y axis, rendered as inline SVG.
  *
- * @param ticks of the horizontal axis, from left to right
- * @param show how a height is written
+ * @param ticks the ticks of the x axis, from left to right
+ * @param show formats a y value
  */
 record Chart(String title, String xTitle, List<Tick> ticks, DoubleFunction<String> show, List<Line> lines) {
     private static final int WIDTH = 560;
@@ -20,16 +20,16 @@ record Chart(String title, String xTitle, List<Tick> ticks, DoubleFunction<Strin
     private static final int TOP = 10;
     private static final int BOTTOM = 44;
 
-    /** A labelled place on the horizontal axis. */
+    /** A labelled position on the x axis. */
     record Tick(double x, String label) {}
 
-    /** A place in the plane; the height is above 0. */
+    /** A data point; y must be positive. */
     record Point(double x, double y) {}
 
-    /** One system; further lines of the same are dashed. */
+    /** A line of one system. Additional lines of the same system are dashed. */
     record Line(Candidate candidate, String name, boolean isDashed, List<Point> points) {}
 
-    /** Whether there is something to be seen. */
+    /** Returns whether any line has at least two points. */
     boolean isWorthIt() {
         return lines.stream().anyMatch(line -> line.points().size() > 1);
     }
@@ -101,7 +101,7 @@ record Chart(String title, String xTitle, List<Tick> ticks, DoubleFunction<Strin
         return TOP + (high - log) / (high - low) * (HEIGHT - TOP - BOTTOM);
     }
 
-    /** Numbers with one digit behind the point. */
+    /** Formats the arguments, with one decimal place for doubles. */
     private static String text(String format, Object... arguments) {
         Object[] shown = arguments.clone();
         for (int i = 0; i < shown.length; i++) {

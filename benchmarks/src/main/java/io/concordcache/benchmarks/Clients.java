@@ -18,31 +18,31 @@ import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
 /**
- * What clients of three servers have of the copies that they keep, and what writes pay for them. The systems are there at the
- * same time, and take turns.
+ * Measures the read benefit and write cost of near caches in clients of three servers. All systems run at the same time
+ * and are measured in turn.
  */
 final class Clients {
     private static final String SETTINGS =
             "-Dbenchmarks.settings=&caches.default.max-entries=unlimited&caches.default.max-bytes=unlimited";
-    /** Caches of Concord that are bounded only by the heap, as those of the others are. */
+    /** Bounds Concord's caches only by the heap, like those of the other systems. */
     static final List<String> UNBOUNDED = List.of(SETTINGS);
 
     private static final int SERVERS = 3;
     private static final int CROWD = 20;
     private static final int FEW_KEYS = 1000;
-    /** More than a client holds copies of. */
+    /** More keys than a client's near cache holds. */
     private static final int KEYS = 250_000 + Work.UNREAD;
 
-    /** One thread alone puts too seldom for the compilers of so many JVMs. */
+    /** A single thread puts too slowly to warm up the JIT compilers of this many JVMs. */
     private static final int MANY = 64;
 
     private static final int ROUNDS = 3;
-    /** How much longer than the others the puts take that wait for a crowd to read before each. */
+    /** Duration multiplier for puts that each wait for the group of clients to read first. */
     private static final int HELD_TIMES = 6;
 
     private static final double READ_AGAIN_SECONDS = 0.5;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
-    /** Of the copies that the crowd is to hold. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    /** The minimum fraction of the expected near-cache entries that the clients must have held. */
     private static final double HELD = 0.9;
 
     private final Launcher launcher;
@@ -57,7 +57,7 @@ final class Clients {
         this.progress = progress;
     }
 
-    /** A system with or without copies at its clients: a column of the table. */
+    /** A system with or without a near cache: a column of the table. */
     enum Kind {
         CONCORD(Candidate.CONCORD, "Concord", SETTINGS),
         CONCORD_WITHOUT(Candidate.CONCORD, "Concord, `read-lease` off", SETTINGS + "&read-lease=off"),
@@ -83,7 +83,7 @@ final class Clients {
         }
     }
 
-    /** What one client does by itself: a row of the table. */
+    /** A single client's workload: a row of the table. */
     enum Row {
         READ_AGAIN("get of a key that was read before, 1 thread", Work.GET, FEW_KEYS, 1),
         FIRST_READ("get of a key that was not read before, 1 thread", Work.GET_NEXT, KEYS, 1),
@@ -110,7 +110,7 @@ final class Clients {
             return new Task(work, ValueType.STRING, Step.VALUE_BYTES, keys, threads, (long) (seconds * 1000));
         }
 
-        /** The operations in a second of several threads, or the median of one. */
+        /** Returns the throughput for several threads, or the median latency for one. */
         private double value(Done done) {
             return threads > 1
                     ? done.operations() * 1e9 / done.nanos()
@@ -122,7 +122,7 @@ final class Clients {
         }
     }
 
-    /** Single puts, each after clients have read: a row of the table. */
+    /** Single puts of a key that clients have just read: a row of the table. */
     enum Held {
         BY_NOBODY("single put of a key that no client holds", 1),
         BY_ONE("single put of a key that 1 client holds", 1),
@@ -168,7 +168,7 @@ final class Clients {
         return figures;
     }
 
-    /** One of each kind whose servers are there; these have all keys then. */
+    /** Starts one client of each kind whose servers are running, and fills the servers with all keys. */
     private Map<Kind, Node> clients(Map<Candidate, Cluster> clusters) throws FailedException, InterruptedException {
         Map<Kind, Node> clients = new EnumMap<>(Kind.class);
         for (Kind kind : Kind.values()) {
@@ -179,7 +179,7 @@ final class Clients {
             Node client = cluster.client(kind.name(), kind.launch(launcher));
             clients.put(kind, client);
             if (!kind.hasCopies()) {
-                client.ask("fill " + ValueType.STRING + " " + Step.VALUE_BYTES + " " + KEYS, PATIENCE);
+                client.ask("fill " + ValueType.STRING + " " + Step.VALUE_BYTES + " " + KEYS, TIMEOUT);
                 progress.accept("the servers of " + kind.system.title() + " are filled");
             }
         }
@@ -210,14 +210,14 @@ final class Clients {
         }
     }
 
-    /** What each client measured in each round. */
+    /** Returns each client's result for each round. */
     private Map<Row, Map<Kind, List<Double>>> alone(Map<Kind, Node> clients)
             throws FailedException, InterruptedException {
         Map<Row, Map<Kind, List<Double>>> all = new EnumMap<>(Row.class);
         for (int round = 1; round <= ROUNDS; round++) {
             for (Row row : Row.values()) {
                 List<String> said = new ArrayList<>();
-                // Leases of the one end while the other system has its turn.
+                // One system's leases expire while the other is measured.
                 for (Kind kind : List.of(Kind.CONCORD, Kind.HAZELCAST, Kind.CONCORD_WITHOUT, Kind.HAZELCAST_NEAR)) {
                     Node client = clients.get(kind);
                     if (client == null) {
@@ -239,10 +239,10 @@ final class Clients {
     }
 
     private static Done run(Node client, Task task) throws FailedException, InterruptedException {
-        return Done.of(client.ask("run " + task.toLine(), PATIENCE));
+        return Done.of(client.ask("run " + task.toLine(), TIMEOUT));
     }
 
-    /** The median of the rounds. */
+    /** Returns the medians over the rounds. */
     static List<Figure> figures(Map<Row, Map<Kind, List<Double>>> rounds) {
         List<Figure> figures = new ArrayList<>();
         rounds.forEach((row, kinds) -> kinds.forEach((kind, values) -> {
@@ -253,7 +253,7 @@ final class Clients {
         return figures;
     }
 
-    /** The crowd reads before each put, for its copies went with the one before. */
+    /** The clients read before each put, because the previous put invalidated their near-cache entries. */
     private List<Figure> held(Kind kind, Node writer, Node crowd) throws FailedException, InterruptedException {
         Map<Held, Histogram> unused = held(writer, crowd, seconds * HELD_TIMES / 2);
         long before = drops(writer);
@@ -272,13 +272,13 @@ final class Clients {
         }
         if (kind == Kind.CONCORD && drops < HELD * wanted) {
             throw new FailedException(
-                    "clients of Concord dropped %d copies, and were to hold %d".formatted(drops, wanted));
+                    "Concord's clients invalidated %d near-cache entries, expected %d".formatted(drops, wanted));
         }
         return figures;
     }
 
     private static long drops(Node client) throws FailedException, InterruptedException {
-        return Long.parseLong(client.ask("drops", PATIENCE));
+        return Long.parseLong(client.ask("drops", TIMEOUT));
     }
 
     private static Map<Held, Histogram> held(Node writer, Node crowd, double seconds)
@@ -292,11 +292,11 @@ final class Clients {
                 turn++;
                 String key = Load.key(KEYS - 1 - turn % Work.UNREAD);
                 String read = held == Held.BY_NOBODY ? Load.key(turn % FEW_KEYS) : key;
-                crowd.ask("hold " + held.readers + " " + read, PATIENCE);
+                crowd.ask("hold " + held.readers + " " + read, TIMEOUT);
                 String put = "put " + new Again(key, Step.VALUE_BYTES, 0).toLine();
                 latencies
                         .computeIfAbsent(held, any -> new Histogram(3))
-                        .add(Done.of(writer.ask(put, PATIENCE)).latencies());
+                        .add(Done.of(writer.ask(put, TIMEOUT)).latencies());
             }
         }
         return latencies;

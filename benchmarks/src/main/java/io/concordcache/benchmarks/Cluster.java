@@ -24,7 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** All members of one system, each a process, and a client if there is one. */
+/** The member processes of one system, and its clients if any. */
 final class Cluster implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(2);
     private static final Duration SHORT = Duration.ofMinutes(1);
@@ -58,13 +58,13 @@ final class Cluster implements AutoCloseable {
         return start(launcher, candidate, members, heap, List.of());
     }
 
-    /** As well, with more arguments for the JVM of each. */
+    /** Starts the members with additional JVM arguments. */
     static Cluster start(Launcher launcher, Candidate candidate, int members, String heap, List<String> arguments)
             throws FailedException, InterruptedException {
         return start(launcher, candidate, members, members, launcher.member(candidate, heap, arguments));
     }
 
-    /** As well, with places for so many members at most, which {@link #grow} can start. */
+    /** Starts the members and reserves ports so that {@link #grow} can extend the cluster to {@code most} members. */
     static Cluster start(Launcher launcher, Candidate candidate, int members, int most, Node.Launch member)
             throws FailedException, InterruptedException {
         Cluster cluster = launch(launcher, candidate, members, most, member);
@@ -80,12 +80,12 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Starts members that serve clients alone, and does not wait for them. */
+    /** Starts standalone servers without waiting for them. */
     static Cluster launchServers(Launcher launcher, Candidate candidate, int members) throws FailedException {
         return launchServers(launcher, candidate, members, launcher.server(candidate));
     }
 
-    /** As {@link #launchServers(Launcher, Candidate, int)}, with these JVMs. */
+    /** Like {@link #launchServers(Launcher, Candidate, int)}, with the given JVM configuration. */
     static Cluster launchServers(Launcher launcher, Candidate candidate, int members, Node.Launch server)
             throws FailedException {
         return launch(launcher, candidate, members, members, server);
@@ -118,7 +118,7 @@ final class Cluster implements AutoCloseable {
         return new Node(candidate.title() + ", " + name + ",", launch, seat);
     }
 
-    /** Returns when all members serve. */
+    /** Waits until all members serve. */
     void await() throws FailedException, InterruptedException {
         for (Node node : nodes) {
             node.answer(START);
@@ -132,7 +132,7 @@ final class Cluster implements AutoCloseable {
         nodes.set(number, launch("member " + number, number, member));
     }
 
-    /** Returns when a member that was restarted serves. */
+    /** Waits until a restarted member serves. */
     void awaitMember(int number) throws FailedException, InterruptedException {
         nodes.get(number).answer(START);
     }
@@ -160,7 +160,7 @@ final class Cluster implements AutoCloseable {
         node.ask("open " + type, SHORT);
     }
 
-    /** An application that is a client of the members. It starts when it is first asked for. */
+    /** Returns the client process, starting it on first use. */
     Node client() throws FailedException, InterruptedException {
         Node known = client;
         if (known != null) {
@@ -206,7 +206,7 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** At the loopback address, one for each member. */
+    /** Returns each member's loopback port. */
     List<Integer> ports() {
         return ports.subList(0, members());
     }
@@ -219,7 +219,7 @@ final class Cluster implements AutoCloseable {
         return nodes.size();
     }
 
-    /** Writes all keys that are not there yet with values of this type and size. */
+    /** Fills the cache with values of this type and size, unless the previous fill was identical. */
     void fill(ValueType type, int valueBytes, long keys) throws FailedException, InterruptedException {
         String wanted = type + " " + valueBytes + " " + keys;
         if (!wanted.equals(filled.put(type, wanted))) {
@@ -227,7 +227,7 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Does the task, on all members at once for {@link Place#ALL}. */
+    /** Runs the task at the given place; {@link Place#ALL} runs it on all members concurrently. */
     Done run(Place place, Task task) throws FailedException, InterruptedException {
         fill(task.type(), task.valueBytes(), task.keys());
         List<Node> chosen = place == Place.ALL ? nodes : List.of(node(place));
@@ -248,7 +248,7 @@ final class Cluster implements AutoCloseable {
         return new Done(operations, nanos, batch, latencies);
     }
 
-    /** The answers of all members, each of which is asked when the one before has answered. */
+    /** Sends the command to one member at a time and returns the responses. */
     List<String> askInTurn(String command) throws FailedException, InterruptedException {
         List<String> answers = new ArrayList<>();
         for (Node node : nodes) {
@@ -257,7 +257,7 @@ final class Cluster implements AutoCloseable {
         return answers;
     }
 
-    /** The answers of all members to a command that they run together, for about this time. */
+    /** Runs a command that takes about {@code time} on all members concurrently and returns the responses. */
     List<String> askAll(String command, Duration time) throws FailedException, InterruptedException {
         nodes.forEach(node -> node.tell(command));
         List<String> answers = new ArrayList<>();
@@ -286,12 +286,12 @@ final class Cluster implements AutoCloseable {
         throw new FailedException(candidate.title() + " has no " + role.name().toLowerCase(Locale.ROOT));
     }
 
-    /** The heap in use of the first member. */
+    /** Returns the first member's used heap. */
     long usedHeap() throws FailedException, InterruptedException {
         return Long.parseLong(nodes.get(0).ask("heap", SHORT));
     }
 
-    /** How long the compilers of all members have worked so far. */
+    /** Returns the total JIT compilation time of all members. */
     long compiledMillis() throws FailedException, InterruptedException {
         long all = 0;
         for (Node node : nodes) {
@@ -300,7 +300,7 @@ final class Cluster implements AutoCloseable {
         return all;
     }
 
-    /** The pauses of all members since they were last asked for. */
+    /** Returns the GC pauses of all members since the previous call. */
     GcLog.Pauses pauses() throws FailedException, InterruptedException {
         GcLog.Pauses all = GcLog.Pauses.NONE;
         for (Node node : nodes) {
@@ -309,17 +309,17 @@ final class Cluster implements AutoCloseable {
         return all;
     }
 
-    /** What all members have used so far. */
+    /** Returns the cumulative resource usage of all members. */
     Usage usage() throws IOException {
         return Usage.of(nodes.stream().map(Node::pid).toList());
     }
 
-    /** What all members and the client have used so far. */
+    /** Returns the cumulative resource usage of all members and clients. */
     Usage usageWithClient() throws IOException {
         return Usage.of(all().stream().map(Node::pid).toList());
     }
 
-    /** Bytes that all members have written to storage so far. */
+    /** Returns the bytes that all members have written to storage. */
     long diskBytes() throws IOException {
         long bytes = 0;
         for (Node node : nodes) {
@@ -355,7 +355,7 @@ final class Cluster implements AutoCloseable {
         try {
             Directories.delete(directory);
         } catch (UncheckedIOException e) {
-            // whoever measured here deletes it at the same time; other clusters have to end, too
+            // the measuring thread is deleting it concurrently; continue with the other clusters
         }
     }
 }

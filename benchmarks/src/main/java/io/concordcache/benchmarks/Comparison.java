@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.OptionalDouble;
 
 /**
- * Results as ratios. Systems that run beside each other slow each other down, so their times say little by themselves, and
- * what they have in common falls out of a ratio.
+ * Expresses results as ratios. Systems that run side by side slow each other down, so absolute times mean little; a
+ * ratio cancels the shared effect.
  */
 final class Comparison {
     private final Results results;
@@ -22,7 +22,7 @@ final class Comparison {
         this.results = results;
     }
 
-    /** The sheets for which there are results, by name. */
+    /** Returns the sheets that have results, by name. */
     static Map<String, Sheet> of(Results results) {
         Comparison comparison = new Comparison(results);
         Map<String, Sheet> sheets = new LinkedHashMap<>();
@@ -42,7 +42,7 @@ final class Comparison {
         return new Series(candidate, step.work(), step.type(), place, members, step.threads(), step.valueBytes());
     }
 
-    /** The time that each clustered system takes for the same work, as a multiple of Concord's at the leader. */
+    /** Returns each clustered system's time for the same work, relative to Concord's time on the leader. */
     private List<Figure> others() {
         List<Figure> figures = new ArrayList<>();
         for (Results.Measured system : results.systems()) {
@@ -84,7 +84,7 @@ final class Comparison {
         }
     }
 
-    /** The median time of a put in larger clusters, as a multiple of that in one of three. */
+    /** Returns the median put latency of larger clusters, relative to three members. */
     private List<Figure> growth() {
         List<Figure> figures = new ArrayList<>();
         for (Results.Measured system : results.systems()) {
@@ -103,7 +103,10 @@ final class Comparison {
         return figures;
     }
 
-    /** Of the last rounds: in the first ones a cluster of three shared the machine with those of others. */
+    /**
+     * Uses only the last rounds, because in the earlier ones the three-member cluster shared the machine with other
+     * systems.
+     */
     private OptionalDouble growth(Candidate candidate, int members) {
         Step put = new Step(Work.PUT, ValueType.STRING, Step.VALUE_BYTES, 1, Step.Where.ONE);
         List<Sample> samples =

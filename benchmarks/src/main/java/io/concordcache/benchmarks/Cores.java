@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Cores of this machine for the processes of a cluster.
+ * Assigns CPU cores to the processes of a cluster.
  *
- * @param each how many each process has to itself; 0 if all processes share all cores
- * @param all the numbers of those that can be used
+ * @param each dedicated cores per process, or 0 if all processes share all cores
+ * @param all the ids of the available cores
  */
 record Cores(int each, List<Integer> all) {
     static final Cores SHARED = new Cores(0, List.of());
@@ -19,17 +19,17 @@ record Cores(int each, List<Integer> all) {
 
     private static final String ALLOWED = "Cpus_allowed_list:";
 
-    /** So many for each process, of those that this JVM may use. */
+    /** Assigns {@code each} of the cores available to this JVM to every process. */
     static Cores ofThisMachine(int each) throws IOException {
         for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
             if (line.startsWith(ALLOWED)) {
                 return new Cores(each, numbers(line.substring(ALLOWED.length()).strip()));
             }
         }
-        throw new IOException("Linux does not tell which cores there are");
+        throw new IOException("/proc/self/status does not list the available cores");
     }
 
-    /** Of a list with ranges, as Linux writes it. */
+    /** Parses a Linux CPU list such as {@code 0-3,6}. */
     static List<Integer> numbers(String list) {
         List<Integer> numbers = new ArrayList<>();
         for (String range : list.split(",", -1)) {
@@ -41,7 +41,7 @@ record Cores(int each, List<Integer> all) {
         return numbers;
     }
 
-    /** What stands before the command of the process with this number in its cluster. */
+    /** Returns the command prefix that pins the process with this index to its cores. */
     List<String> command(int number) {
         if (each == 0) {
             return List.of();

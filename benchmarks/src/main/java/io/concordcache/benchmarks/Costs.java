@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What one put costs all members together, while one thread puts without pause. These counts hardly depend on what else the
- * machine does, unlike times.
+ * Measures the resources that one put uses across all members while a single thread puts continuously. Unlike
+ * latencies, these counts barely depend on other load on the machine.
  */
 final class Costs {
     private static final List<Candidate> SYSTEMS = List.of(Candidate.CONCORD, Candidate.HAZELCAST);
@@ -44,7 +44,7 @@ final class Costs {
     private List<Figure> measure(Cluster cluster) throws FailedException, InterruptedException, IOException {
         Place place = cluster.candidate().hasLeader() ? Place.LEADER : Place.ANY;
         Step one = new Step(Work.PUT, ValueType.STRING, Step.VALUE_BYTES, 1, Step.Where.ONE);
-        // One thread alone puts too seldom for the compilers of so many JVMs.
+        // A single thread puts too slowly to warm up the JIT compilers of this many JVMs.
         double warmUp = WarmUp.run(cluster, place, List.of(Step.MANY_PUTS, one));
         progress.accept("warm after %.0f s".formatted(warmUp));
         Task put = one.task(seconds);

@@ -12,11 +12,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Directories that members of a measurement leave behind. */
+/** Finds and deletes directories that benchmark members leave behind. */
 public final class Directories {
     private Directories() {}
 
-    /** The temporary directories of Concord's members with durability {@code memory} in a process, by its open files on Linux. */
+    /**
+     * Returns the temporary directories of a process's {@code memory} members, found through its open files on Linux.
+     */
     static Set<Path> ofMemoryMembers(long process) {
         Set<Path> found = new HashSet<>();
         try (DirectoryStream<Path> open = Files.newDirectoryStream(Path.of("/proc/" + process + "/fd"))) {
@@ -27,7 +29,7 @@ public final class Directories {
                 }
             }
         } catch (IOException | DirectoryIteratorException e) {
-            // the process has ended, or this is not Linux; the next such member removes what is left
+            // the process has exited, or this is not Linux; the next such member removes any leftovers
         }
         return found;
     }
@@ -36,11 +38,11 @@ public final class Directories {
         try {
             return Files.readSymbolicLink(descriptor).getParent();
         } catch (IOException e) {
-            return null; // closed meanwhile
+            return null; // closed concurrently
         }
     }
 
-    /** Removes a directory and all that is in it. */
+    /** Deletes a directory recursively. */
     public static void delete(Path root) {
         try (Stream<Path> all = Files.walk(root)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {

@@ -16,11 +16,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Starts systems, warms them up, and loads them in turn, round after round. */
+/** Starts the systems, warms them up, and measures them in turn over several rounds. */
 final class Driver implements AutoCloseable {
     private static final String HEAP = "1g";
     private static final double WARM_UP_SECONDS = 2;
-    /** One thread alone puts too seldom for the compilers of so many JVMs. */
+    /** A single thread puts too slowly to warm up the JIT compilers of this many JVMs. */
     private static final int MANY_PUTS_WARM_UP = 8;
 
     private static final int FULL_LOAD = 64;
@@ -46,10 +46,10 @@ final class Driver implements AutoCloseable {
     }
 
     /**
-     * What is to be measured.
+     * Selects what to measure.
      *
-     * @param members the sizes of clusters
-     * @param heapEntries how many entries the heap is filled with; none for not at all
+     * @param members the cluster sizes
+     * @param heapEntries the entry counts for the heap measurement; empty to skip it
      * @param isFull whether to measure more than the targets need
      * @param sweeps whether to measure throughput against threads and value size
      */
@@ -97,7 +97,7 @@ final class Driver implements AutoCloseable {
         return new Results(setup, systems, samples, heaps, pauses);
     }
 
-    /** All systems side by side. */
+    /** Measures all systems side by side. */
     private void side(int members) throws InterruptedException {
         say("starting clusters of " + members);
         options.candidates().stream()
@@ -136,7 +136,7 @@ final class Driver implements AutoCloseable {
     }
 
     private void alone() throws InterruptedException {
-        say("starting members alone");
+        say("starting single nodes");
         for (Candidate candidate : options.candidates()) {
             if (!candidate.isLocal() && (options.isFull() || candidate == Candidate.CONCORD)) {
                 start(candidate, 1);
@@ -146,7 +146,7 @@ final class Driver implements AutoCloseable {
         close();
     }
 
-    /** One cluster at a time, so that it does not share the machine with idle ones; the sizes take turns. */
+    /** Runs one cluster at a time, so that it does not share the machine with idle ones. The sizes alternate. */
     private void growth(List<Integer> sizes) throws InterruptedException {
         for (int round = 1; round <= options.rounds(); round++) {
             for (Candidate candidate : options.candidates()) {
@@ -186,7 +186,7 @@ final class Driver implements AutoCloseable {
             cluster.fill(ValueType.STRING, Step.VALUE_BYTES, entries);
             double bytes = (double) (cluster.usedHeap() - before) / entries;
             heaps.add(new Heap(candidate, entries, bytes));
-            say("heap with %,d entries: %s %.0f bytes for each".formatted(entries, candidate.title(), bytes));
+            say("heap with %,d entries: %s %.0f bytes per entry".formatted(entries, candidate.title(), bytes));
         } catch (FailedException e) {
             failed(candidate, e);
         }
@@ -261,7 +261,7 @@ final class Driver implements AutoCloseable {
         try {
             for (Place place : places(cluster, step)) {
                 if (place == Place.CLIENT && step.work() == Work.GET) {
-                    // The puts of the previous round have invalidated the client's copies.
+                    // The puts of the previous round have invalidated the client's near cache.
                     cluster.run(place, step.withThreads(FULL_LOAD).task(2 * options.seconds()));
                 }
                 cluster.pauses();

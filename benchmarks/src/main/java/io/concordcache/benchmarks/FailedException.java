@@ -1,6 +1,6 @@
 package io.concordcache.benchmarks;
 
-/** A system could not do what it was told. */
+/** Thrown when a system under test fails to start or to execute a command. */
 final class FailedException extends Exception {
     private static final long serialVersionUID = 1;
 

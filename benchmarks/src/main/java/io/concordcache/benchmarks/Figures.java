@@ -2,11 +2,11 @@ package io.concordcache.benchmarks;
 
 import java.util.Locale;
 
-/** Numbers as people read them. */
+/** Formats numbers for display. */
 final class Figures {
     private Figures() {}
 
-    /** Three digits and a unit. */
+    /** Formats a duration with three significant digits and a unit. */
     static String time(double nanos) {
         if (nanos < 1e3) {
             return digits(nanos) + " ns";
@@ -21,7 +21,7 @@ final class Figures {
         return whole(perSecond) + "/s";
     }
 
-    /** Three digits, the rest zeros. */
+    /** Formats an integer rounded to three significant digits. */
     static String whole(double number) {
         double unit = Math.pow(10, Math.max(0, Math.floor(Math.log10(Math.max(1, number))) - 2));
         return String.format(Locale.ROOT, "%,.0f", Math.round(number / unit) * unit);
@@ -34,7 +34,7 @@ final class Figures {
         return String.format(Locale.ROOT, number < 10 ? "%.2f" : "%.1f", number);
     }
 
-    /** Without a fraction that is zero. */
+    /** Formats a number, omitting a zero fraction. */
     static String plain(double number) {
         return number == Math.rint(number) ? String.valueOf((long) number) : String.valueOf(number);
     }

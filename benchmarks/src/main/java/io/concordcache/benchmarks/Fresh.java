@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * What users meet first: servers that have just started, and a client that puts and gets now and then. The systems start and
- * work at the same time, so that all see the same machine.
+ * Measures cold-start latency: a client puts and gets at a low rate on newly started servers. All systems start and run
+ * at the same time, so they see the same machine load.
  */
 final class Fresh {
     private static final int SERVERS = 3;
     private static final int PER_SECOND = 45;
     private static final int PARTS = 3;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Launcher launcher;
     private final List<Candidate> systems;
@@ -35,9 +35,9 @@ final class Fresh {
     }
 
     /**
-     * Measures once, or twice.
+     * Runs the measurement.
      *
-     * @param busyToo whether to measure again while other processes keep all cores busy
+     * @param busyToo whether to repeat it while other processes keep all cores busy
      */
     List<Figure> run(boolean busyToo) throws FailedException, InterruptedException, IOException {
         List<Figure> figures = new ArrayList<>(figures(measure(), seconds, ""));
@@ -51,7 +51,7 @@ final class Fresh {
         return figures;
     }
 
-    /** What each system did in each part of the time. */
+    /** Returns each system's result for each time interval. */
     private List<Map<Candidate, Pace.Result>> measure() throws FailedException, InterruptedException {
         List<Cluster> clusters = new ArrayList<>();
         try {
@@ -69,7 +69,7 @@ final class Fresh {
                 clients.forEach(client -> client.tell("pace " + pace.toLine()));
                 Map<Candidate, Pace.Result> results = new EnumMap<>(Candidate.class);
                 for (int i = 0; i < clients.size(); i++) {
-                    String line = clients.get(i).answer(PATIENCE.plusMillis(pace.millis()));
+                    String line = clients.get(i).answer(TIMEOUT.plusMillis(pace.millis()));
                     results.put(systems.get(i), Pace.Result.of(line));
                 }
                 parts.add(results);
@@ -80,7 +80,7 @@ final class Fresh {
         }
     }
 
-    /** Puts, then gets, with a row for each part of the time, and the systems side by side. */
+    /** Returns one row per interval, puts first and then gets, with the systems side by side. */
     static List<Figure> figures(List<Map<Candidate, Pace.Result>> parts, double seconds, String where) {
         List<Figure> figures = new ArrayList<>();
         for (boolean isPut : new boolean[] {true, false}) {

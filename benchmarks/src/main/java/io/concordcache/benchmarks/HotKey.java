@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * One bucket of Bucket4j, of which all threads of three members take tokens at the same time. The systems are there at the same
- * time, and take turns.
+ * Measures contention on one Bucket4j bucket from which all threads of three members take tokens. All systems run at
+ * the same time and are measured in turn.
  */
 final class HotKey {
     private static final int MEMBERS = 3;
@@ -41,7 +41,7 @@ final class HotKey {
             }
             for (Cluster cluster : clusters) {
                 double warmUp = WarmUp.run(cluster, Place.ALL, STEPS);
-                for (Step step : STEPS) { // a load that lasts runs other code, for read leases end
+                for (Step step : STEPS) { // sustained load runs different code, because read leases expire
                     cluster.run(Place.ALL, step.task(seconds));
                 }
                 progress.accept(

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** What JMH writes with {@code -rf csv}, as the figures of the page. */
+/** Converts JMH's CSV output ({@code -rf csv}) into figures for the performance page. */
 final class JmhResults {
     private static final List<String> NANOSECONDS = List.of("ns/op", "us/op", "ms/op", "s/op");
     private static final int BENCHMARK = 0;
@@ -35,7 +35,7 @@ final class JmhResults {
         }
     }
 
-    /** Arguments: the file of JMH, the file of figures to write, the command that was run. */
+    /** Takes the JMH result file, the figures file to write, and the command that was run. */
     public static void main(String[] arguments) throws IOException {
         List<Figure> figures = figures(Files.readString(Path.of(arguments[0])));
         Files.writeString(
@@ -74,7 +74,7 @@ final class JmhResults {
         return figures;
     }
 
-    /** A result, or how much more it is than another; nothing if it was not measured. */
+    /** Adds a result minus the given baselines, or nothing if it was not measured. */
     private void add(List<Figure> figures, String row, String column, String result, String... less) {
         Double whole = nanos.get(result);
         if (whole != null) {

@@ -10,34 +10,35 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Knows how the JVMs of each system are started. Their class paths are that of the driver, or what the build wrote for a module.
+ * Builds the JVM configuration for each system. The class path is either the driver's or the one that the build wrote
+ * for a module.
  *
- * @param peers the folder of the peers
- * @param cores for each JVM of a cluster
+ * @param peers the directory of the peer modules
+ * @param cores the cores for each JVM of a cluster
  */
 record Launcher(Path peers, Cores cores) {
     private static final String HEAP = "1g";
 
-    /** What {@code bin/concord} gives a server. */
+    /** The JVM options that {@code bin/concord} uses for a server. */
     private static final List<String> SERVER_OPTIONS = List.of(
             "-XX:MaxGCPauseMillis=50",
             "-XX:+UnlockExperimentalVMOptions",
             "-XX:G1NewSizePercent=1",
             "-XX:G1MixedGCCountTarget=32");
 
-    /** A member in an application, with more arguments for its JVM. */
+    /** Configures an embedded member, with additional JVM arguments. */
     Node.Launch member(Candidate candidate, String heap, List<String> more) throws FailedException {
         List<String> arguments =
                 Stream.concat(candidate.jvmArguments().stream(), more.stream()).toList();
         return new Node.Launch(candidate.subject(), classPath(candidate), arguments, heap, cores);
     }
 
-    /** A member that serves clients alone. Concord has a program for it. */
+    /** Configures a standalone server. For Concord this uses the server module. */
     Node.Launch server(Candidate candidate) throws FailedException {
         return server(candidate, HEAP);
     }
 
-    /** As {@link #server(Candidate)}, with this argument of {@code -Xmx}. */
+    /** Like {@link #server(Candidate)}, with the given {@code -Xmx} value. */
     Node.Launch server(Candidate candidate, String heap) throws FailedException {
         if (candidate != Candidate.CONCORD) {
             return member(candidate, heap, List.of());
@@ -48,12 +49,12 @@ record Launcher(Path peers, Cores cores) {
         return new Node.Launch(candidate.server(), classPath, SERVER_OPTIONS, heap, cores);
     }
 
-    /** An application that is a client of members. */
+    /** Configures a client application. */
     Node.Launch client(Candidate candidate) throws FailedException {
         return new Node.Launch(candidate.client(), classPath(candidate), candidate.jvmArguments(), HEAP, cores);
     }
 
-    /** A member whose entries are sessions of Spring Session, by this adapter of the module for them. */
+    /** Configures a member that stores Spring Session sessions, using an adapter from the sessions module. */
     Node.Launch sessions(Candidate candidate, String adapter) throws FailedException {
         return new Node.Launch(
                 "io.concordcache.benchmarks.sessions." + adapter,
@@ -84,7 +85,7 @@ record Launcher(Path peers, Cores cores) {
         }
     }
 
-    /** The version in the name of its jar, if there is one. */
+    /** Returns the version in the system's jar name, or an empty string. */
     String version(Candidate candidate) {
         try {
             Matcher version = Pattern.compile(

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The machine on which this JVM runs. */
+/** Describes the machine that this JVM runs on. */
 final class Machine {
     private Machine() {}
 
@@ -38,7 +38,7 @@ final class Machine {
         }
     }
 
-    /** Whether this program is on the path. */
+    /** Returns whether the program is on the PATH. */
     static boolean has(String program) {
         String path = Objects.requireNonNullElse(System.getenv("PATH"), "");
         return Arrays.stream(path.split(File.pathSeparator, -1))

@@ -19,12 +19,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command line of the driver. */
+/** The benchmark driver's command line. */
 @Command(
         name = "benchmarks/run",
         description = {
-            "Measures Concord and others side by side: members as processes on this machine, the same work, in turn, round"
-                    + " after round. Writes results.json, results.md, results.html and tables (.tsv)."
+            "Benchmarks Concord against other caches. Members are local processes that run the same workloads in" + " alternating rounds. Writes results.json, results.md, results.html and tables (.tsv)."
         },
         sortOptions = false,
         mixinStandardHelpOptions = true,
@@ -34,12 +33,12 @@ import picocli.CommandLine.Spec;
             "  benchmarks/run --quick",
             "  benchmarks/run --full --out /tmp/full",
             "  benchmarks/run --systems concord,hazelcast --members 3 --rounds 5",
-            "  benchmarks/run --jmh -h        get and put in one JVM, by JMH and its options",
-            "  benchmarks/run --objects       hits with the keys and values of applications, in one JVM",
+            "  benchmarks/run --jmh -h        get and put in one JVM, with JMH and its options",
+            "  benchmarks/run --objects       hits with realistic keys and values, in one JVM",
             "  benchmarks/run --page          all figures of docs/performance.md, an hour and a half",
             "  benchmarks/run --page puts     only these; --page -h lists them",
             "",
-            "Exit codes: 0 all was measured, 1 something failed, 2 wrong usage."
+            "Exit codes: 0 success, 1 a measurement failed, 2 usage error."
         })
 final class Main implements Callable<Integer> {
     private static final List<Candidate> QUICK = List.of(
@@ -63,7 +62,7 @@ final class Main implements Callable<Integer> {
     private static final List<String> DURABILITIES = List.of("memory", "disk");
     private static final List<Integer> SIZES = List.of(1, 3, 5, 7);
 
-    @Option(names = "--quick", description = "what the targets need, in less than ten minutes; the default")
+    @Option(names = "--quick", description = "measure only the targets, in under ten minutes (default)")
     private boolean quick;
 
     @Option(
@@ -71,63 +70,61 @@ final class Main implements Callable<Integer> {
             description = "all systems, 1 to 7 members, throughput against threads and value size, 10 million entries")
     private boolean full;
 
-    @Option(names = "--no-sweep", description = "without throughput against threads and value size, which --full has")
+    @Option(names = "--no-sweep", description = "with --full: skip throughput against threads and value size")
     private boolean noSweep;
 
     @Option(
             names = "--stalls",
-            description = "the longest put of Concord in a minute, or in --seconds, by each durability; twelve runs")
+            description = "Concord's maximum put latency for each durability; twelve runs of a minute, or --seconds")
     private boolean stalls;
 
     @Option(
             names = "--costs",
             description =
-                    "what a put costs all members of Concord and Hazelcast: threads woken, bytes, time of processors")
+                    "cost of a put across all members, Concord and Hazelcast: thread wake-ups, bytes, CPU time")
     private boolean costs;
 
     @Option(
             names = "--fresh",
             description =
-                    "puts and gets of a client in the first minute of three servers, or in their first --seconds, of"
-                            + " Concord and Hazelcast")
+                    "client put and get latency on three newly started servers, Concord and Hazelcast;" + " runs for a minute, or --seconds")
     private boolean fresh;
 
     @Option(
             names = "--clients",
             description =
-                    "what clients of three servers have of their copies, and what writes pay for them, of Concord and"
-                            + " Hazelcast; each measurement takes a second, or --seconds")
+                    "read benefit and write cost of near caches in clients of three servers, Concord and" + " Hazelcast; each measurement takes a second, or --seconds")
     private boolean clients;
 
     @Option(
             names = "--hot-key",
             description =
-                    "how many tokens of one bucket of Bucket4j the threads of three members take, of Concord and Hazelcast;"
+                    "throughput of one Bucket4j bucket shared by three members, Concord and Hazelcast;"
                             + " each measurement takes six seconds, or --seconds")
     private boolean hotKey;
 
     @Option(
             names = "--sessions",
             description =
-                    "reads and saves of Spring Session on three members, of Concord and Hazelcast, and in a map; each"
+                    "Spring Session reads and saves on three members, Concord and Hazelcast, and in a map; each"
                             + " measurement takes three seconds, or --seconds")
     private boolean sessions;
 
     @Option(
             names = "--stale",
-            description = "stale reads when slow loads race with removals on three members, of Concord, Hazelcast and"
+            description = "stale reads when slow loads race with removals on three members, for Concord, Hazelcast and"
                     + " Infinispan; each round takes three seconds, or --seconds")
     private boolean stale;
 
     @Option(
             names = "--scale",
-            description = "puts and gets of Concord with three members, and after six more have come; each measurement"
+            description = "Concord's puts and gets with three members, and after six more have joined; each measurement"
                     + " takes five seconds, or --seconds")
     private boolean scale;
 
     @Option(
             names = "--size",
-            description = "large caches on three servers, of Concord and Hazelcast: fill, puts, bytes to disk, catch-up"
+            description = "large caches on three servers, Concord and Hazelcast: fill, puts, bytes to disk, catch-up"
                     + " and elections; needs 20 GB of memory. Puts run for ten seconds, or --seconds;"
                     + " with disk nine times as long")
     private boolean size;
@@ -154,32 +151,32 @@ final class Main implements Callable<Integer> {
 
     @Option(
             names = "--busy",
-            description = "with --fresh: the same once more, while other processes keep all cores busy")
+            description = "with --fresh: repeat the measurement while other processes keep all cores busy")
     private boolean busy;
 
     @Option(
             names = "--cores",
             paramLabel = "N",
-            description = "gives each member, and a client, so many cores of its own; the systems take turns on them")
+            description = "pin each member and client to N dedicated cores; the systems use them in turn")
     private @Nullable Integer cores;
 
-    @Option(names = "--systems", split = ",", paramLabel = "NAME", description = "which of ${COMPLETION-CANDIDATES}")
+    @Option(names = "--systems", split = ",", paramLabel = "NAME", description = "any of ${COMPLETION-CANDIDATES}")
     private @Nullable List<Candidate> systems;
 
-    @Option(names = "--members", split = ",", paramLabel = "N", description = "sizes of clusters: 1, 3, 5, 7")
+    @Option(names = "--members", split = ",", paramLabel = "N", description = "cluster sizes: 1, 3, 5, 7")
     private @Nullable List<Integer> members;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "how often each measurement is made (3, full: 5)")
+    @Option(names = "--rounds", paramLabel = "N", description = "rounds per measurement (3, full: 5)")
     private @Nullable Integer rounds;
 
-    @Option(names = "--seconds", paramLabel = "N", description = "how long each takes (1.5, full: 3)")
+    @Option(names = "--seconds", paramLabel = "N", description = "duration of each measurement (1.5, full: 3)")
     private @Nullable Double seconds;
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
             defaultValue = "benchmarks/target/results",
-            description = "where the results go (${DEFAULT-VALUE})")
+            description = "output directory (${DEFAULT-VALUE})")
     private Path out = Path.of("");
 
     @Spec
@@ -216,19 +213,19 @@ final class Main implements Callable<Integer> {
 
     private Driver.Options options() {
         if (quick && full) {
-            throw bad("--quick and --full exclude each other");
+            throw bad("--quick and --full are mutually exclusive");
         }
         if (sessions && systems != null) {
-            throw bad("--systems does not go with --sessions");
+            throw bad("--systems cannot be combined with --sessions");
         }
         if (stale && systems != null && !StaleReads.SYSTEMS.containsAll(systems)) {
             throw bad("--stale takes the systems " + StaleReads.SYSTEMS + ", not " + systems);
         }
         if (!size && (entries != null || smallEntries != null || durabilities != null)) {
-            throw bad("--entries, --small-entries and --durability go with --size");
+            throw bad("--entries, --small-entries and --durability require --size");
         }
         if (busy && !fresh) {
-            throw bad("--busy goes with --fresh");
+            throw bad("--busy requires --fresh");
         }
         List<Candidate> candidates = systems == null
                 ? full ? List.of(Candidate.values()) : QUICK
@@ -282,10 +279,10 @@ final class Main implements Callable<Integer> {
 
     private Cores cores(int each, List<Integer> sizes) throws IOException {
         if (fresh) {
-            throw bad("--cores does not go with --fresh, where systems work at the same time");
+            throw bad("--cores cannot be combined with --fresh, where systems work at the same time");
         }
         if (clients) {
-            throw bad("--cores does not go with --clients, which has more processes than members and a client");
+            throw bad("--cores cannot be combined with --clients, which has more processes than members and a client");
         }
         if (each < 1) {
             throw bad("--cores takes a number from 1, not " + each);
@@ -381,7 +378,7 @@ final class Main implements Callable<Integer> {
         System.out.println(sheet.toMarkdown());
     }
 
-    /** A system that cannot be there is no failure. */
+    /** A system that is skipped because its external program is missing is not a failure. */
     private static boolean isFine(Results.Measured system) {
         return system.notRun() == null
                 || system.candidate()

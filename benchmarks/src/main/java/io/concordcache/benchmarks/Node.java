@@ -18,7 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The process of a member, to which one command at a time is told. It ends when the driver does, however that ends. */
+/** A member process that executes one command at a time. It exits with the driver, even if the driver crashes. */
 final class Node implements AutoCloseable {
     private static final String OK = "ok ";
 
@@ -51,9 +51,9 @@ final class Node implements AutoCloseable {
     }
 
     /**
-     * How the JVM of a member is started.
+     * The JVM configuration of a member.
      *
-     * @param host what stands before its command, so that it runs on a host of its own
+     * @param host a command prefix that runs the JVM on a separate host
      */
     record Launch(
             String subject, String classPath, List<String> jvmArguments, String heap, Cores cores, List<String> host) {
@@ -61,20 +61,20 @@ final class Node implements AutoCloseable {
             this(subject, classPath, jvmArguments, heap, cores, List.of());
         }
 
-        /** The same with more arguments for the JVM. */
+        /** Returns a copy with additional JVM arguments. */
         Launch with(List<String> arguments) {
             List<String> all =
                     Stream.concat(jvmArguments.stream(), arguments.stream()).toList();
             return new Launch(subject, classPath, all, heap, cores, host);
         }
 
-        /** So many of the same clients in one JVM. */
+        /** Returns a configuration that runs {@code size} such clients in one JVM. */
         Launch crowd(int size) {
             return new Launch(Crowd.class.getName(), classPath, jvmArguments, heap, cores, host)
                     .with(List.of("-D" + Crowd.CLIENT + "=" + subject, "-D" + Crowd.SIZE + "=" + size));
         }
 
-        /** The same on a host at which these words begin a command. */
+        /** Returns a copy with the given host command prefix. */
         Launch on(List<String> words) {
             return new Launch(subject, classPath, jvmArguments, heap, cores, words);
         }
@@ -86,7 +86,7 @@ final class Node implements AutoCloseable {
                 answers.add(line);
             }
         } catch (IOException e) {
-            // it ended
+            // the process has exited
         }
         answers.add("ended");
     }
@@ -99,11 +99,11 @@ final class Node implements AutoCloseable {
         to.println(command);
     }
 
-    /** What it says next, without the ok before it. */
-    String answer(Duration patience) throws FailedException, InterruptedException {
-        String line = answers.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
+    /** Waits for the next response and returns it without the "ok" prefix. */
+    String answer(Duration timeout) throws FailedException, InterruptedException {
+        String line = answers.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
         if (line == null) {
-            throw new FailedException(name + " did not answer within " + patience.toSeconds() + " s");
+            throw new FailedException(name + " did not answer within " + timeout.toSeconds() + " s");
         }
         if (!line.startsWith(OK)) {
             throw new FailedException(name + " " + line + (line.startsWith("ended") ? ": " + lastError() : ""));
@@ -111,21 +111,21 @@ final class Node implements AutoCloseable {
         return line.substring(OK.length());
     }
 
-    String ask(String command, Duration patience) throws FailedException, InterruptedException {
+    String ask(String command, Duration timeout) throws FailedException, InterruptedException {
         tell(command);
-        return answer(patience);
+        return answer(timeout);
     }
 
     private String lastError() {
         try {
             List<String> lines = Files.readAllLines(errors);
-            return lines.isEmpty() ? "without a word" : lines.get(lines.size() - 1);
+            return lines.isEmpty() ? "no error output" : lines.get(lines.size() - 1);
         } catch (IOException e) {
             return e.toString();
         }
     }
 
-    /** Lets it end by itself for a moment, then ends it. */
+    /** Waits briefly for the process to exit, then kills it. */
     @Override
     public void close() {
         to.close();
@@ -141,7 +141,7 @@ final class Node implements AutoCloseable {
         }
     }
 
-    /** Ends it at once. */
+    /** Kills the process and its descendants. */
     void kill() {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();

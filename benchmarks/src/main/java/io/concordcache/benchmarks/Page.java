@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes the tables of {@code docs/performance.md} from the files in {@code benchmarks/figures}. A table stands between two
- * comments, of which the first names its file; the text around them is written by hand. The table {@code machine} is a
- * sentence: where all was measured.
+ * Generates the tables of {@code docs/performance.md} from the files in {@code benchmarks/figures}. Each table is
+ * enclosed by two comments, the first of which names its file; the surrounding text is handwritten. The name
+ * {@code machine} produces a sentence that describes the benchmark machine.
  */
 final class Page {
     private static final Pattern TABLE =
@@ -24,7 +24,7 @@ final class Page {
 
     private Page() {}
 
-    /** Arguments: the page, the folder of the files. */
+    /** Takes the page and the directory of the figure files. */
     public static void main(String[] arguments) throws IOException {
         Path page = Path.of(arguments[0]);
         Files.writeString(page, written(Files.readString(page), read(Path.of(arguments[1]))));
@@ -42,7 +42,7 @@ final class Page {
         return sheets;
     }
 
-    /** The page with the tables of these sheets; each of them must have its place. */
+    /** Returns the page with its tables replaced. Every sheet must have a marker in the page. */
     static String written(String page, Map<String, Sheet> sheets) {
         for (String name : sheets.keySet()) {
             if (!page.contains("<!-- figures: " + name + " -->\n")) {

@@ -2,20 +2,20 @@ package io.concordcache.benchmarks;
 
 import java.util.Locale;
 
-/** Where a load runs. */
+/** The process that runs a workload. */
 enum Place {
     LEADER,
     FOLLOWER,
-    /** The first one, of a system that does not tell them apart. */
+    /** The first member, for a system without roles. */
     ANY,
-    /** The member that came last. */
+    /** The member that joined last. */
     NEWEST,
-    /** An application that is a client of the members. */
+    /** A client application. */
     CLIENT,
     /** All members at once. */
     ALL;
 
-    /** Whether a system can have other places for the same load. */
+    /** Returns whether a system may also run the same workload at other places. */
     boolean isOneOfSeveral() {
         return this == LEADER || this == FOLLOWER || this == CLIENT;
     }

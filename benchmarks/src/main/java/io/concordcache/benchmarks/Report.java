@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** Results as people read them: a page of Markdown, and one of HTML that has charts as well. */
+/** Renders results as Markdown, or as HTML with charts. */
 final class Report {
     private static final String TITLE = "Concord and others, side by side";
 
@@ -55,7 +55,7 @@ final class Report {
                         .collect(Collectors.joining("\n"));
     }
 
-    /** Needs nothing from elsewhere. */
+    /** Returns a self-contained HTML page. */
     static String html(Results results) {
         String body = new Report(results).blocks.stream().map(Block::toHtml).collect(Collectors.joining("\n"));
         return resource("page.html").replace("TITLE", TITLE).replace("BODY", body);
@@ -156,7 +156,7 @@ final class Report {
                 points);
     }
 
-    /** How many of a hundred are faster. */
+    /** Plots latency by percentile. */
     private Chart latencies(String title, Predicate<Series> which) {
         double[] percentiles = {0, 50, 90, 99, 99.9, 99.99};
         List<Tick> ticks = new ArrayList<>();
@@ -181,7 +181,7 @@ final class Report {
         return Math.log10(100 / (100 - percentile));
     }
 
-    /** Throughput of each system on each kind of member against something. */
+    /** Plots the throughput of each system and role against one parameter. */
     private Chart against(
             String title,
             String xTitle,
@@ -243,7 +243,7 @@ final class Report {
                 time.apply(median(series, Sample::p999)));
     }
 
-    /** The series of each kind of work, by its title; those of one JVM beside the first cluster that does the same. */
+    /** Groups the series by workload title. Single-JVM systems join the first cluster group with the same workload. */
     private Map<String, List<Series>> groups() {
         Map<String, List<Series>> groups = new LinkedHashMap<>();
         for (Series series : results.series()) {

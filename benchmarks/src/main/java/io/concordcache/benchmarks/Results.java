@@ -8,33 +8,33 @@ import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** All that one call of the driver measured. */
+/** The results of one driver run. */
 record Results(Setup setup, List<Measured> systems, List<Sample> samples, List<Heap> heaps, List<Pauses> pauses) {
     private static final Gson GSON = new GsonBuilder().setPrettyPrinting().create();
 
     /**
-     * A system that was chosen.
+     * A selected system.
      *
-     * @param version empty if not known
-     * @param notRun why it was not measured, or not to the end; null if it was
+     * @param version empty if unknown
+     * @param notRun why it was skipped or aborted, or null if it completed
      */
     record Measured(
             Candidate candidate, String version, @Nullable String notRun) {}
 
     /**
-     * Where and how.
+     * The environment and parameters of the run.
      *
-     * @param seconds of a series in one round
-     * @param warmUp seconds of a series before the first
+     * @param seconds the duration of a series in one round
+     * @param warmUp the warm-up of a series before the first round, in seconds
      */
     record Setup(String date, String machine, String jdk, String command, int rounds, double seconds, double warmUp) {}
 
-    /** The heap that a system needs for each entry, of {@link Heap#PAYLOAD} bytes of key and value. */
+    /** A system's heap usage per entry, for {@link Heap#PAYLOAD} bytes of key and value. */
     record Heap(Candidate candidate, long entries, double bytesPerEntry) {
         static final int PAYLOAD = 116;
     }
 
-    /** Pauses of the collectors of all members in a round of full write load. */
+    /** The GC pauses of all members during one round of full write load. */
     record Pauses(
             Candidate candidate, int members, double seconds, int count, double totalMillis, double longestMillis) {}
 
@@ -46,12 +46,12 @@ record Results(Setup setup, List<Measured> systems, List<Sample> samples, List<H
         return GSON.fromJson(json, Results.class);
     }
 
-    /** The rounds of a series. */
+    /** Returns a series' samples, one per round. */
     List<Sample> of(Series series) {
         return samples.stream().filter(sample -> sample.series().equals(series)).toList();
     }
 
-    /** The size of the cluster in which all work was done. */
+    /** Returns the size of the cluster that ran all workloads. */
     int members() {
         return samples.stream()
                 .map(Sample::series)
@@ -61,7 +61,7 @@ record Results(Setup setup, List<Measured> systems, List<Sample> samples, List<H
                 .orElse(3);
     }
 
-    /** The median of the rounds; empty if there are none. */
+    /** Returns the median over the rounds, or empty if there are none. */
     OptionalDouble median(Series series, ToDoubleFunction<Sample> figure) {
         double[] sorted = of(series).stream().mapToDouble(figure).sorted().toArray();
         if (sorted.length == 0) {
@@ -71,7 +71,7 @@ record Results(Setup setup, List<Measured> systems, List<Sample> samples, List<H
         return OptionalDouble.of(sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2);
     }
 
-    /** Each series once, in the order in which they were first measured. */
+    /** Returns the distinct series in the order they were first measured. */
     List<Series> series() {
         return samples.stream().map(Sample::series).distinct().toList();
     }

@@ -4,14 +4,14 @@ import io.concordcache.benchmarks.member.Done;
 import org.HdrHistogram.Histogram;
 
 /**
- * What was measured of a series in one round. Latencies are in nanoseconds; those of operations that were timed together
- * are means over them.
+ * The measurement of one series in one round. Latencies are in nanoseconds; for operations timed in batches they are
+ * batch means.
  *
- * @param round from 1
- * @param perSecond operations, or entries of a putAll
- * @param mean of the whole round, for each operation of a thread
- * @param batch how many operations were timed together
- * @param histogram all latencies, as HdrHistogram encodes them, of the batches
+ * @param round starts at 1
+ * @param perSecond operations per second, or entries per second for putAll
+ * @param mean the mean latency per operation over the whole round
+ * @param batch the number of operations timed together
+ * @param histogram the batch latencies in HdrHistogram's encoding
  */
 record Sample(
         Series series,

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What puts and gets take before and after a cluster has grown from three to nine instances, of which three vote. */
+/** Measures put and get latency before and after a cluster with three voters grows from three to nine members. */
 final class Scale {
     private static final int BEFORE = 3;
     private static final int AFTER = 9;

@@ -4,11 +4,11 @@ import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.Work;
 
 /**
- * What is measured once in each round.
+ * Identifies a measurement that is repeated in each round.
  *
- * @param members of the cluster
- * @param threads on each member that is loaded
- * @param valueBytes of a value
+ * @param members the cluster size
+ * @param threads the threads on each member under load
+ * @param valueBytes the value size
  */
 record Series(Candidate candidate, Work work, ValueType type, Place place, int members, int threads, int valueBytes) {
 

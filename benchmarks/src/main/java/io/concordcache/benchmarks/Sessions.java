@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Repositories of Spring Session, which one thread reads and saves. The systems are there at the same time, and take turns. */
+/**
+ * Measures single-threaded reads and saves on Spring Session repositories. All systems run at the same time and are
+ * measured in turn.
+ */
 final class Sessions {
     private static final int MEMBERS = 3;
     private static final int ROUNDS = 5;

@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Figures in rows and columns: {@code benchmarks/figures} keeps one in each file, and {@code docs/performance.md} shows them.
+ * A table of figures. {@code benchmarks/figures} stores one per file, and {@code docs/performance.md} shows them.
  *
- * @param command what measures them again
+ * @param command the command that reproduces the figures
  */
 public record Sheet(String date, String machine, String command, List<Figure> figures) {
     private static final int DIGITS = 4;
@@ -54,10 +54,10 @@ public record Sheet(String date, String machine, String command, List<Figure> fi
         }
     }
 
-    /** One number; several of one cell are shown as a range. */
+    /** One value. Several values for the same cell are shown as a range. */
     public record Figure(String row, String column, double value, Unit unit) {}
 
-    /** Of figures that were measured just now, on this machine. */
+    /** Creates a sheet with today's date and this machine's description. */
     public static Sheet now(String command, List<Figure> figures) {
         String jdk = Runtime.version().toString().replaceFirst("[+-].*", "");
         return new Sheet(
@@ -67,7 +67,7 @@ public record Sheet(String date, String machine, String command, List<Figure> fi
                 figures);
     }
 
-    /** The content of a file: three lines of head, then figures separated by tabs. */
+    /** Returns the file content: three comment lines, then tab-separated figures. */
     public String toText() {
         return Stream.concat(
                         Stream.of("# " + date, "# " + machine, "# " + command, HEAD),
@@ -108,7 +108,7 @@ public record Sheet(String date, String machine, String command, List<Figure> fi
         return new Sheet(about.get(0), about.get(1), about.get(2), figures);
     }
 
-    /** A table, rows and columns in the order in which they first come. */
+    /** Renders a table with rows and columns in order of first appearance. */
     public String toMarkdown() {
         List<String> columns = figures.stream().map(Figure::column).distinct().toList();
         return new Table(

@@ -19,22 +19,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
-/** How long a write waits for a client of Concord that holds its key and falls silent. */
+/** Measures how long a write waits for a Concord client that caches the key and becomes unresponsive. */
 final class Silence {
     private static final int SERVERS = 3;
     private static final int KEYS = 2 * Work.UNREAD;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-    /** Longer than a lease, so that the client has asked for more time. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    /** Longer than a lease, so that the client has renewed it. */
     private static final long READ_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
     private static final long WRITE_MILLIS = 2000;
     private static final long WARM_UP_MILLIS = 5000;
     private static final long LONG_MILLIS = 100;
-    /** A stopped process is ended after so long even if this one is not there any more. */
+    /** A suspended process is killed after this time, even if the driver has exited. */
     private static final int GUARD_SECONDS = 30;
 
-    /** How a command begins that has a network of its own, with a loopback address alone. It ends with the command. */
-    private static final List<String> ALONE =
+    /** A command prefix that creates a loopback-only network namespace for the lifetime of the command. */
+    private static final List<String> ISOLATED =
             List.of("unshare", "--net", "sh", "-c", "ip link set lo up && exec \"$@\"", "sh");
 
     private final Launcher launcher;
@@ -45,7 +45,7 @@ final class Silence {
         this.progress = progress;
     }
 
-    /** What happens to the client. */
+    /** The fault injected into the client. */
     enum Event {
         KILLED("killed"),
         STOPPED("stopped"),
@@ -58,20 +58,20 @@ final class Silence {
         }
     }
 
-    /** A figure for each event, in this column. Without root there is none for a client that is cut off. */
+    /** Returns one figure per fault in the given column. The network partition is skipped without root. */
     List<Figure> run(String column) throws FailedException, InterruptedException, IOException {
         Node.Launch client = launcher.client(Candidate.CONCORD).with(Clients.UNBOUNDED);
         List<Figure> figures = new ArrayList<>();
         try (Cluster cluster = Cluster.launchServers(launcher, Candidate.CONCORD, SERVERS)) {
             cluster.await();
             Node writer = cluster.client("writer", client);
-            writer.ask("fill " + ValueType.STRING + " " + Step.VALUE_BYTES + " " + KEYS, PATIENCE);
+            writer.ask("fill " + ValueType.STRING + " " + Step.VALUE_BYTES + " " + KEYS, TIMEOUT);
             double longest =
                     write(writer, Load.key(0), WARM_UP_MILLIS).latencies().getMaxValue();
             progress.accept("the longest put of the warm-up took " + Figures.time(longest));
             for (Event event : Event.values()) {
                 if (event == Event.CUT_OFF && !canBeAlone()) {
-                    progress.accept("no client is cut off: that needs root, and the programs unshare and ip");
+                    progress.accept("skipping the partitioned client: it requires root, unshare and ip");
                     continue;
                 }
                 String key = Load.key(1 + figures.size());
@@ -94,7 +94,7 @@ final class Silence {
         return figures;
     }
 
-    /** Whether a process can have a network of its own. */
+    /** Returns whether a network namespace can be created. */
     private static boolean canBeAlone() throws InterruptedException, IOException {
         return Machine.has("unshare")
                 && Machine.has("ip")
@@ -121,7 +121,7 @@ final class Silence {
             Node client = cluster.client(
                     event.title + " client",
                     launch.with(List.of("-D" + Relay.DIRECTORY + "=" + directory))
-                            .on(ALONE));
+                            .on(ISOLATED));
             hold(client, key);
             relay.cut();
             Histogram latencies = write(writer, key, WRITE_MILLIS).latencies();
@@ -135,13 +135,13 @@ final class Silence {
     private static void hold(Node client, String key) throws FailedException, InterruptedException {
         long start = System.nanoTime();
         while (System.nanoTime() - start < READ_NANOS) {
-            client.ask("hold 1 " + key, PATIENCE);
+            client.ask("hold 1 " + key, TIMEOUT);
         }
     }
 
     private static Done write(Node writer, String key, long millis) throws FailedException, InterruptedException {
         String put = "put " + new Again(key, Step.VALUE_BYTES, millis).toLine();
-        return Done.of(writer.ask(put, PATIENCE.plusMillis(millis)));
+        return Done.of(writer.ask(put, TIMEOUT.plusMillis(millis)));
     }
 
     private static Done stopped(Node client, Node writer, String key)

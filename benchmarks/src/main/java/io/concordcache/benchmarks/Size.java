@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What large caches cost: a client fills three servers, and puts at each size. The systems run one after the other, because the
- * machine has memory for one.
+ * Measures large caches: a client fills three servers and runs puts at each size. The systems run one at a time,
+ * because the machine has memory for only one.
  */
 final class Size {
     private static final int SERVERS = 3;
@@ -26,27 +26,30 @@ final class Size {
     private static final int LARGE_BYTES = 1000;
     private static final int KEY_BYTES = 16;
 
-    /** Puts choose among so many keys at most, which the client keeps. */
+    /** The maximum number of distinct keys for puts; the client keeps them in memory. */
     private static final int MAX_PUT_KEYS = 2_000_000;
 
-    /** Heap for each byte that the entries take: the sizing rule. */
+    /** The sizing rule: bytes of heap per byte of entries. */
     private static final int HEAP_FACTOR = 2;
 
     private static final int ENTRY_OVERHEAD = 140;
     private static final int MIN_HEAP_MEGABYTES = 512;
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final long CATCH_UP_STEP_MILLIS = 1000;
 
-    /** Each key is overwritten once in so many steps. */
+    /** The number of steps that overwrite every key once. */
     private static final int OVERWRITE_STEPS = 20;
 
     /** A small cache may need no snapshot at all. */
     private static final int MAX_OVERWRITE_STEPS = 3 * OVERWRITE_STEPS;
 
-    /** The first warm-up takes so many times as long as a measurement. */
+    /** The first warm-up's duration, as a multiple of a measurement's. */
     private static final int FIRST_WARM_UP_FACTOR = 8;
 
-    /** With {@code disk}, puts are measured so many times as long, to span GC cycles. With {@code memory} the machine has no room for their log. */
+    /**
+     * Duration multiplier for puts with {@code disk}, to span GC cycles. With {@code memory} the log would not fit in
+     * RAM.
+     */
     private static final int LONG_WINDOW_FACTOR = 9;
 
     private static final String UNBOUNDED =
@@ -55,12 +58,12 @@ final class Size {
     private static final String DISK = "disk";
 
     /**
-     * What to measure.
+     * Selects what to measure.
      *
      * @param entries sizes of the cache of large values, ascending
      * @param smallEntries size of the cache of small values; 0 to skip it
-     * @param durabilities of Concord
-     * @param seconds of each run of puts
+     * @param durabilities Concord's durability modes
+     * @param seconds the duration of each run of puts
      */
     record Options(
             List<Candidate> systems,
@@ -138,13 +141,13 @@ final class Size {
         }
     }
 
-    /** The heap of a server for so many entries, as an argument of {@code -Xmx}. */
+    /** Returns a server's {@code -Xmx} value for this number of entries. */
     static String heap(long entries, int valueBytes) {
         long megabytes = (HEAP_FACTOR * entries * (KEY_BYTES + valueBytes + ENTRY_OVERHEAD)) >> 20;
         return Math.max(MIN_HEAP_MEGABYTES, megabytes + 1) + "m";
     }
 
-    /** One cluster, and the phases that it goes through. */
+    /** One cluster and its measurement phases. */
     private final class Run implements AutoCloseable {
         private final String column;
         private final int valueBytes;
@@ -156,13 +159,13 @@ final class Size {
         private long fillNanos;
         private long fillCpuNanos;
 
-        /** Of keys and values, by the client. */
+        /** Key and value bytes written by the client. */
         private long writtenBytes;
 
         private long term;
         private boolean warm;
 
-        /** @param durability empty for other systems than Concord */
+        /** @param durability empty for systems other than Concord */
         Run(Candidate system, String durability, int maxEntries, int valueBytes) throws FailedException {
             this.column = system.title() + (durability.isEmpty() ? "" : ", `" + durability + "`");
             this.valueBytes = valueBytes;
@@ -175,7 +178,7 @@ final class Size {
             cluster.await();
             client = cluster.client(
                     "client", launcher.client(cluster.candidate()).with(List.of(UNBOUNDED)));
-            client().ask("open " + ValueType.BYTES, PATIENCE);
+            client().ask("open " + ValueType.BYTES, TIMEOUT);
             term = cluster.candidate().hasLeader() ? status().term() : 0;
         }
 
@@ -183,7 +186,7 @@ final class Size {
             return Objects.requireNonNull(client, "not started");
         }
 
-        /** Adds the keys up to this size. The figures count from the empty cache. */
+        /** Adds keys up to this size. The figures are cumulative from the empty cache. */
         void fill(int size) throws FailedException, InterruptedException, IOException {
             Usage before = cluster.usageWithClient();
             fillNanos += putAll(entries, size);
@@ -196,14 +199,14 @@ final class Size {
 
         private long putAll(int from, int to) throws FailedException, InterruptedException {
             long began = System.nanoTime();
-            client().ask("fill %s %d %d %d".formatted(ValueType.BYTES, valueBytes, to, from), PATIENCE);
+            client().ask("fill %s %d %d %d".formatted(ValueType.BYTES, valueBytes, to, from), TIMEOUT);
             writtenBytes += (long) (to - from) * (KEY_BYTES + valueBytes);
             return System.nanoTime() - began;
         }
 
-        /** Starts again from the empty cache, without figures. */
+        /** Clears and refills the cache without recording figures. */
         void refill(int size) throws FailedException, InterruptedException {
-            client().ask("clear " + ValueType.BYTES, PATIENCE);
+            client().ask("clear " + ValueType.BYTES, TIMEOUT);
             var unused = putAll(0, size);
             entries = size;
         }
@@ -228,7 +231,7 @@ final class Size {
         private Done putFor(long millis) throws FailedException, InterruptedException {
             Task task =
                     new Task(Work.PUT, ValueType.BYTES, valueBytes, Math.min(entries, MAX_PUT_KEYS), THREADS, millis);
-            Done done = Done.of(client().ask("run " + task.toLine(), PATIENCE));
+            Done done = Done.of(client().ask("run " + task.toLine(), TIMEOUT));
             writtenBytes += done.operations() * (KEY_BYTES + valueBytes);
             return done;
         }
@@ -247,7 +250,10 @@ final class Size {
             endPhase("overwrite");
         }
 
-        /** Replaces a follower with an empty one, and puts until that has applied what the leader had a step before. */
+        /**
+         * Restarts a follower empty, and keeps putting until it reaches the leader's applied index of the previous
+         * step.
+         */
         void catchUp() throws FailedException, InterruptedException, IOException {
             int follower = (status().leader() + 1) % SERVERS;
             long began = System.nanoTime();
@@ -259,9 +265,9 @@ final class Size {
                 if (now.applied().get(follower) >= target) {
                     break;
                 }
-                if (System.nanoTime() - began > PATIENCE.toNanos()) {
+                if (System.nanoTime() - began > TIMEOUT.toNanos()) {
                     throw new FailedException(
-                            "the empty member did not catch up within " + PATIENCE.toMinutes() + " minutes");
+                            "the empty member did not catch up within " + TIMEOUT.toMinutes() + " minutes");
                 }
                 target = now.highestApplied();
             }
@@ -284,7 +290,7 @@ final class Size {
         }
 
         private RaftStatus status() throws FailedException, InterruptedException {
-            return RaftStatus.of(client().ask("status", PATIENCE));
+            return RaftStatus.of(client().ask("status", TIMEOUT));
         }
 
         private void add(String what, double value, Unit unit) {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Counts the stale reads of {@link LoadRace} on three members of one system after the other. */
+/** Counts the stale reads of {@link LoadRace} on three members, one system at a time. */
 final class StaleReads {
     static final List<Candidate> SYSTEMS = List.of(Candidate.CONCORD, Candidate.HAZELCAST, Candidate.INFINISPAN);
 
@@ -61,7 +61,7 @@ final class StaleReads {
         return figures;
     }
 
-    /** The sums by row of the table. The forms take turns, so that the JVMs are equally warm for all. */
+    /** Returns the totals by table row. The forms alternate, so that the JVMs are equally warm for each. */
     private Map<String, Round> measure(Cluster cluster) throws FailedException, InterruptedException {
         List<Form> forms = cluster.candidate() == Candidate.CONCORD
                 ? List.of(Form.values())

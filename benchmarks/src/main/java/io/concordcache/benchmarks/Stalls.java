@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The longest of the puts that follow each other over many files of the log: what stands still now and then shows here. */
+/** Measures the maximum latency of continuous puts across many log segments, which reveals occasional stalls. */
 final class Stalls {
     static final List<Integer> MEMBERS = List.of(1, 3);
     private static final List<String> DURABILITIES = List.of("memory", "disk", "fsync");
@@ -54,7 +54,7 @@ final class Stalls {
     private List<Figure> measure(Cluster cluster, String durability, int threads)
             throws FailedException, InterruptedException {
         Done unused = cluster.run(Place.LEADER, task(threads, Math.min(seconds, WARM_UP_SECONDS)));
-        cluster.pauses(); // from now on
+        cluster.pauses(); // discard earlier pauses
         Done done = cluster.run(Place.LEADER, task(threads, seconds));
         GcLog.Pauses pauses = cluster.pauses();
         var latencies = done.latencies();

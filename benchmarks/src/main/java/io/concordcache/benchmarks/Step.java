@@ -8,26 +8,26 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A work that all systems do in turn.
+ * A workload that each system runs in turn.
  *
- * @param threads on each member that is loaded
+ * @param threads the threads on each member under load
  */
 record Step(Work work, ValueType type, int valueBytes, int threads, Where where) {
     private static final int KEYS = 10_000;
     private static final int MOST_BYTES = 32 << 20;
     static final int VALUE_BYTES = 100;
 
-    /** Where the load is. */
+    /** Selects the processes that run the workload. */
     enum Where {
-        /** One; of a system with a leader the leader. */
+        /** One member: the leader, if the system has one. */
         ONE,
-        /** One; of a system with a leader first the leader, then a follower. */
+        /** The leader and then a follower, or one member if the system has no leader. */
         EACH_ROLE,
-        /** The same, and then a client if there is one. */
+        /** Each role, and then a client if the system has one. */
         EACH_ROLE_AND_CLIENT,
-        /** A client if there is one. */
+        /** A client, if the system has one. */
         CLIENT,
-        /** All at once. */
+        /** All members concurrently. */
         ALL
     }
 
@@ -37,7 +37,7 @@ record Step(Work work, ValueType type, int valueBytes, int threads, Where where)
     private static final Step PUT_64 =
             new Step(Work.PUT, ValueType.STRING, VALUE_BYTES, 64, Where.EACH_ROLE_AND_CLIENT);
 
-    /** In a cluster. */
+    /** The steps for a cluster. */
     static final List<Step> CLUSTER = List.of(
             GET,
             GET_LIST,
@@ -46,19 +46,19 @@ record Step(Work work, ValueType type, int valueBytes, int threads, Where where)
             PUT_64,
             new Step(Work.PUT_ALL, ValueType.STRING, VALUE_BYTES, 1, Where.EACH_ROLE));
 
-    /** In one JVM. */
+    /** The steps for a single-JVM cache. */
     static final List<Step> LOCAL = List.of(GET, GET_LIST, PUT);
 
-    /** In a cluster of one member. */
+    /** The steps for a single node. */
     static final List<Step> ALONE = List.of(GET, PUT, PUT_64);
 
     static final Step MANY_PUTS = new Step(Work.PUT, ValueType.STRING, VALUE_BYTES, 64, Where.ONE);
     static final Step MANY_PUTS_OF_CLIENT = new Step(Work.PUT, ValueType.STRING, VALUE_BYTES, 64, Where.CLIENT);
 
-    /** In clusters of different sizes. */
+    /** The steps that compare cluster sizes. */
     static final List<Step> GROWTH = List.of(new Step(Work.PUT, ValueType.STRING, VALUE_BYTES, 1, Where.ONE));
 
-    /** In a cluster: throughput against threads and value size. */
+    /** Returns the steps that measure a cluster's throughput against threads and value size. */
     static List<Step> sweep() {
         List<Step> steps = new ArrayList<>();
         for (int threads : new int[] {2, 4, 8, 16, 32}) {
@@ -95,7 +95,7 @@ record Step(Work work, ValueType type, int valueBytes, int threads, Where where)
         return new Step(work, type, valueBytes, count, where);
     }
 
-    /** Fewer keys of large values, so that they fit into small heaps. */
+    /** Creates the task. Large values use fewer keys, so that they fit in small heaps. */
     Task task(double seconds) {
         return new Task(
                 work, type, valueBytes, Math.min(KEYS, MOST_BYTES / valueBytes), threads, (long) (seconds * 1000));

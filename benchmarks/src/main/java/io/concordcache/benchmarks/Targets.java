@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What Concord wants to reach, and whether it did. */
+/** Compares results with Concord's performance targets. */
 final class Targets {
     private static final Predicate<Candidate> PEERS =
             candidate -> !candidate.isLocal() && candidate != Candidate.CONCORD;
@@ -29,13 +29,13 @@ final class Targets {
     }
 
     /**
-     * A target.
+     * One target and its outcome.
      *
-     * @param ours what Concord reaches, a dash if it was not measured
-     * @param peer what it is compared with, empty if with nothing
-     * @param ratio of the two, or empty
-     * @param target what is wanted
-     * @param isMet null if something was not measured
+     * @param ours Concord's result, or a dash if not measured
+     * @param peer the baseline, or empty if there is none
+     * @param ratio the ratio of the two, or empty
+     * @param target the required value
+     * @param isMet null if a measurement is missing
      */
     record Row(
             String what,
@@ -91,7 +91,7 @@ final class Targets {
         return other -> other == candidate;
     }
 
-    /** The bound of a ratio and how it is told. */
+    /** A bound on a ratio, with its display text. */
     private record Want(String text, boolean isInverted, double least, double most) {
         static Want atMost(double bound) {
             return new Want("≤ " + bound(bound) + "×", false, 0, bound);
@@ -139,7 +139,7 @@ final class Targets {
                 want);
     }
 
-    /** The best of the peers that do the same work. */
+    /** Returns the best peer result for the same workload. */
     private Optional<Peer> best(
             Series ours, ToDoubleFunction<Sample> figure, Predicate<Candidate> peers, Comparator<Double> order) {
         return Arrays.stream(Candidate.values())

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What processes have used since they started, as Linux counts it.
+ * The cumulative resource usage of processes, as reported by Linux.
  *
- * @param wakeUps how often a thread slept, and was woken
- * @param calls of the system that read or wrote something
- * @param nanos of processors
- * @param bytes that were sent over the loopback interface, by whomever
+ * @param wakeUps voluntary context switches
+ * @param calls read and write system calls
+ * @param nanos CPU time
+ * @param bytes bytes sent over the loopback interface by any process
  */
 record Usage(long wakeUps, long calls, long nanos, long bytes) {
     static final Usage NONE = new Usage(0, 0, 0, 0);
@@ -20,7 +20,7 @@ record Usage(long wakeUps, long calls, long nanos, long bytes) {
     private static final Path PROC = Path.of("/proc");
     private static final int SENT = 9;
 
-    /** Adds up these processes. */
+    /** Sums the usage of these processes. */
     static Usage of(List<Long> processes) throws IOException {
         Usage all = new Usage(0, 0, 0, sent(Files.readAllLines(PROC.resolve("self/net/dev"))));
         for (long process : processes) {
@@ -40,7 +40,7 @@ record Usage(long wakeUps, long calls, long nanos, long bytes) {
         return all;
     }
 
-    /** Bytes that a process has written to storage, in whole pages, including files that it has deleted since. */
+    /** Returns the bytes that a process has written to storage, in whole pages, including files deleted since. */
     static long diskBytes(long process) throws IOException {
         return number(Files.readAllLines(PROC.resolve(process + "/io")), "write_bytes:");
     }
@@ -54,11 +54,11 @@ record Usage(long wakeUps, long calls, long nanos, long bytes) {
                     Long.parseLong(time.substring(0, time.indexOf(' '))),
                     0);
         } catch (IOException e) {
-            return NONE; // it has ended
+            return NONE; // the thread has exited
         }
     }
 
-    /** The number behind a word that a line begins with. */
+    /** Parses the number on the line that starts with {@code word}. */
     static long number(List<String> lines, String word) {
         for (String line : lines) {
             if (line.startsWith(word)) {
@@ -68,7 +68,7 @@ record Usage(long wakeUps, long calls, long nanos, long bytes) {
         throw new IllegalArgumentException("no line begins with " + word);
     }
 
-    /** What has left by the loopback interface, by the lines of {@code /proc/net/dev}. */
+    /** Parses the bytes sent over the loopback interface from the lines of {@code /proc/net/dev}. */
     static long sent(List<String> interfaces) {
         for (String line : interfaces) {
             String[] words = line.strip().split("[: ]+", -1);

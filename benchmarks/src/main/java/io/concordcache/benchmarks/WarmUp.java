@@ -3,24 +3,24 @@ package io.concordcache.benchmarks;
 import java.util.List;
 
 /**
- * Loads a cluster until the compilers of its JVMs have little left to do. A fixed time is too short for many members on few
- * cores: then a put costs what it costs to compile, not to put.
+ * Runs load on a cluster until JIT compilation has settled. A fixed warm-up is too short for many members on few cores,
+ * and the measurement would then be dominated by compilation.
  */
 final class WarmUp {
     private static final double SLICE_SECONDS = 4;
-    /** Compilers that are at work for this part of the time change little. */
+    /** Compilation has settled once it takes less than this fraction of the time. */
     private static final double QUIET = 0.1;
 
     private static final int MOST_SLICES = 40;
 
     private WarmUp() {}
 
-    /** Loads a cluster for about the given time. */
+    /** Runs load for about the given time. */
     interface Workload {
         void run(double seconds) throws FailedException, InterruptedException;
     }
 
-    /** Runs these loads in turn, each at this place, until it is quiet or has taken a few minutes. Returns the seconds. */
+    /** Runs the steps in turn until compilation settles or a few minutes have passed. Returns the elapsed seconds. */
     static double run(Cluster cluster, Place place, List<Step> steps) throws FailedException, InterruptedException {
         return run(cluster, seconds -> {
             for (Step step : steps) {
@@ -29,7 +29,7 @@ final class WarmUp {
         });
     }
 
-    /** Repeats this load in the same way. */
+    /** Repeats the workload until compilation settles or a few minutes have passed. Returns the elapsed seconds. */
     static double run(Cluster cluster, Workload workload) throws FailedException, InterruptedException {
         long before = cluster.compiledMillis();
         for (int slice = 1; slice <= MOST_SLICES; slice++) {

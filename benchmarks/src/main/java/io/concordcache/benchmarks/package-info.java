@@ -1,6 +1,6 @@
 /**
- * Concord measured side by side with other systems: the driver, which starts members as processes and tells them what to
- * do, round after round, one system after the other. {@code benchmarks/run} starts it.
+ * The benchmark driver, which compares Concord with other systems. It starts members as processes and measures the
+ * systems in turn over several rounds. {@code benchmarks/run} starts it.
  */
 @NullMarked
 package io.concordcache.benchmarks;

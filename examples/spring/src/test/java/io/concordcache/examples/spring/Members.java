@@ -51,7 +51,7 @@ final class Members implements AutoCloseable {
         return sockets.stream().map(ServerSocket::getLocalPort).toList();
     }
 
-    /** Returns the configuration that makes an application a client. */
+    /** Returns the server addresses for a client. */
     String servers() {
         return servers;
     }

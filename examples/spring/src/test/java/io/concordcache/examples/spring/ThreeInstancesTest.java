@@ -61,7 +61,7 @@ class ThreeInstancesTest {
             return new Instance(process, errors, address);
         }
 
-        /** Also what comes later, or the process would wait for a reader. */
+        /** Keeps draining the output, so that the process does not block on a full pipe. */
         private static void read(Process process, CompletableFuture<String> address) {
             StringBuilder all = new StringBuilder();
             try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
@@ -101,7 +101,7 @@ class ThreeInstancesTest {
         String url = "jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/mem:example";
         List<Instance> instances = new ArrayList<>();
         try (Connection database = DriverManager.getConnection(url)) {
-            // There before the instances are, or all would make it at once.
+            // Created before the instances start, or they would all try to create it concurrently.
             execute(database, "create table country (code varchar(255) primary key, name varchar(255))");
             execute(database, "insert into country values ('fr', 'France'), ('de', 'Germany')");
             Path jar = ExecutableJar.of(Application.class, directory);
@@ -126,7 +126,7 @@ class ThreeInstancesTest {
             assertThat(second.hits()).isEqualTo(hits + 1);
 
             assertThat(first.get("/countries/de")).isEqualTo("Germany");
-            execute(database, "delete from country where code = 'de'"); // by nobody who uses the cache
+            execute(database, "delete from country where code = 'de'"); // bypasses the cache
             assertThat(second.get("/countries/de")).isEqualTo("Germany");
 
             assertThat(first.get("/visits")).isEqualTo("1");
