@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real members, a moment of each load. */
+/** Runs each workload briefly on real member processes. */
 @Tag("slow")
 class DriverIT {
     private final List<String> said = new ArrayList<>();
@@ -104,7 +104,7 @@ class DriverIT {
         return new Series(candidate, work, ValueType.STRING, place, members, threads, Step.VALUE_BYTES);
     }
 
-    /** Children of this JVM that still run. */
+    /** Returns the child processes that are still running. */
     private static List<Long> members() {
         return ProcessHandle.current().descendants().map(ProcessHandle::pid).collect(Collectors.toList());
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Wrong arguments are told before anything starts. */
+/** Checks that invalid arguments are reported before anything starts. */
 class MainTest {
     private final StringWriter said = new StringWriter();
 
@@ -29,10 +29,10 @@ class MainTest {
                 "--rounds 0          | --rounds takes a number from 1 to 100, not 0",
                 "--rounds many       | 'many'",
                 "--seconds 0         | --seconds takes a number from 0.1 to 600, not 0.0",
-                "--quick --full      | --quick and --full exclude each other",
-                "--busy              | --busy goes with --fresh",
+                "--quick --full      | --quick and --full are mutually exclusive",
+                "--busy              | --busy requires --fresh",
                 "--stale --systems ignite | --stale takes the systems [concord, hazelcast, infinispan], not [ignite]",
-                "--entries 5         | --entries, --small-entries and --durability go with --size",
+                "--entries 5         | --entries, --small-entries and --durability require --size",
                 "--size --entries 0  | --entries takes numbers from 1, not [0]",
                 "--size --small-entries -1 | --small-entries takes a number from 0, not -1",
                 "--size --durability fsync | --durability takes memory and disk, not [fsync]",
@@ -40,8 +40,8 @@ class MainTest {
                 "--cores 0           | --cores takes a number from 1, not 0",
                 "--cores 9999        | --cores 9999 needs 39996 cores, 9999 for each of 3 members and a client, but there are ",
                 "--costs --cores 9999 | --cores 9999 needs 69993 cores, 9999 for each of 7 members, but there are ",
-                "--fresh --cores 1   | --cores does not go with --fresh",
-                "--clients --cores 1 | --cores does not go with --clients",
+                "--fresh --cores 1   | --cores cannot be combined with --fresh",
+                "--clients --cores 1 | --cores cannot be combined with --clients",
                 "--fast              | '--fast'"
             })
     void wrongArguments(String arguments, String message) {

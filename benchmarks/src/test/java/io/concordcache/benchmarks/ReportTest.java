@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What stands in reports, from results whose ratios are easy to see. */
+/** Tests reports on synthetic results with simple ratios. */
 class ReportTest {
     private Results results;
 

@@ -18,7 +18,7 @@ class UsageTest {
         return Usage.of(List.of(ProcessHandle.current().pid()));
     }
 
-    /** Two threads that wait for each other sleep in turn; and what they send is known. */
+    /** Uses two threads that alternately block on each other and send a known number of bytes. */
     @Test
     void countsWhatThisProcessDoes() throws Exception {
         Usage before = ofThisProcess();

@@ -19,7 +19,9 @@ import javax.cache.CacheManager;
 import javax.cache.Caching;
 import org.jspecify.annotations.Nullable;
 
-/** A client of Concord, by JCache, with the settings that the property {@code benchmarks.settings} has, as in a URI. */
+/**
+ * A Concord JCache client. The property {@code benchmarks.settings} supplies additional settings in URI query syntax.
+ */
 public final class ConcordClientSubject implements Subject {
     private static final AtomicInteger NUMBER = new AtomicInteger();
 
@@ -31,7 +33,8 @@ public final class ConcordClientSubject implements Subject {
         servers = seat.members();
         String addresses =
                 seat.ports().stream().map(port -> Seat.HOST + ":" + port).collect(Collectors.joining(","));
-        // Who names the same URI shares the connections and copies, so each names a cache that nobody opens.
+        // Clients with the same URI share connections and near caches, so make each URI unique with an unused cache
+        // name.
         String own = "?caches.of-client-" + NUMBER.incrementAndGet() + ".near-cache=on";
         manager = Caching.getCachingProvider(ConcordSubject.PROVIDER)
                 .getCacheManager(

@@ -12,10 +12,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A server of Concord: the program {@code concord server} with the options of the manual's first cluster. */
+/** Runs {@code concord server} with the options of the manual's first cluster. */
 public final class ConcordServerSubject implements Subject {
 
-    /** The members of the cluster, as the setting {@code members} has them. */
+    /** Returns the value of the {@code members} setting. */
     static String members(Seat seat) {
         return IntStream.range(0, seat.members())
                 .mapToObj(i -> id(i) + "=" + Seat.HOST + ":" + seat.ports().get(i))
@@ -33,7 +33,7 @@ public final class ConcordServerSubject implements Subject {
             @Override
             public void println(@Nullable String line) {
                 super.println(line);
-                serves.countDown(); // it says nothing before
+                serves.countDown(); // the server prints nothing until it serves
             }
         });
         boolean inMemory = "memory".equals(System.getProperty(ConcordSubject.DURABILITY));
@@ -52,7 +52,7 @@ public final class ConcordServerSubject implements Subject {
         serves.await();
     }
 
-    /** Returns when the server ends; the program ends the JVM if the server cannot start. */
+    /** Blocks until the server stops. The program exits the JVM if the server cannot start. */
     private static void run(Method main, String[] arguments) {
         try {
             main.invoke(null, (Object) arguments);

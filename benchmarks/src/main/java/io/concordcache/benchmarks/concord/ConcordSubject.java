@@ -19,13 +19,13 @@ import javax.cache.configuration.CompleteConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Concord: one member alone with durability memory, or one of a cluster with durability disk; or with that which the property
- * {@code benchmarks.durability} names.
+ * An embedded Concord member. Durability is {@code memory} for a single node and {@code disk} in a cluster, unless the
+ * property {@code benchmarks.durability} overrides it.
  */
 public final class ConcordSubject implements JCacheSubject {
     static final String PROVIDER = "io.concordcache.jcache.ConcordCachingProvider";
     static final String DURABILITY = "benchmarks.durability";
-    /** How many members vote, where others come later; without it all do. */
+    /** The number of voters when more members join later, or null if all members vote. */
     private static final @Nullable Integer VOTERS = Integer.getInteger("benchmarks.voters");
 
     private @Nullable CacheManager manager;
@@ -100,7 +100,7 @@ public final class ConcordSubject implements JCacheSubject {
         return id.equals(leader) ? Role.LEADER : Role.FOLLOWER;
     }
 
-    /** Once it has started. */
+    /** Returns the cache manager; valid only after start. */
     public CacheManager manager() {
         return Objects.requireNonNull(manager, "not started");
     }

@@ -2,14 +2,17 @@ package io.concordcache.benchmarks.hibernate;
 
 import java.util.List;
 
-/** Which second-level cache; of Concord a member of a cluster of three, each with a session factory of its own in this JVM. */
+/**
+ * The second-level cache under test. The members form a three-member Concord cluster, each with its own session factory
+ * in this JVM.
+ */
 public enum CacheKind {
     MEMBER_1,
     MEMBER_2,
     MEMBER_3,
-    /** Concord, one member, with no settings. */
+    /** A single Concord node with default settings. */
     ALONE,
-    /** By JCache. */
+    /** Ehcache through JCache. */
     EHCACHE,
     NONE;
 

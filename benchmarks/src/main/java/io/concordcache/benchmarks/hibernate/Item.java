@@ -9,7 +9,7 @@ import java.math.BigDecimal;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 
-/** An entity as applications have it. */
+/** A typical entity. */
 @Entity
 @Table(name = "item")
 @Cacheable

@@ -17,7 +17,7 @@ import org.hibernate.SessionFactory;
 import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 
-/** Session factories on one H2 database in memory, with a second-level cache or without. */
+/** Session factories on one in-memory H2 database, with or without a second-level cache. */
 final class SecondLevel implements AutoCloseable {
     static final int ITEMS = 1_000;
 
@@ -30,7 +30,7 @@ final class SecondLevel implements AutoCloseable {
         String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
         if (CacheKind.MEMBERS.contains(kind)) {
             open(url, settings(CacheKind.NONE), "create").close();
-            // All at once: a member waits for a majority.
+            // Start them concurrently, because each member waits for a quorum.
             members().stream()
                     .map(uri -> CompletableFuture.supplyAsync(() -> open(url, concord(uri), "none")))
                     .toList()

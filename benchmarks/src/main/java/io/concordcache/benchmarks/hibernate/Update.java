@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** A transaction that finds and changes entities; what the cache costs is the difference to {@code NONE}. */
+/** Measures a transaction that finds and updates entities. The cache's overhead is the difference from {@code NONE}. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)

@@ -19,7 +19,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** An entity found by its id in the second-level cache. */
+/** Measures finding an entity by id in the second-level cache. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -64,7 +64,7 @@ public class WarmFind {
         return position;
     }
 
-    /** In a session of its own. */
+    /** Finds an entity in a new session. */
     @Benchmark
     public Item find() {
         try (Session own = Objects.requireNonNull(factory).openSession()) {
@@ -72,7 +72,7 @@ public class WarmFind {
         }
     }
 
-    /** In a session that is open already. */
+    /** Finds an entity in a session that is already open. */
     @Benchmark
     public Item findInSession() {
         Session open = Objects.requireNonNull(session);

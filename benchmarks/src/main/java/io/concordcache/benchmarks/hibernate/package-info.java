@@ -1,4 +1,4 @@
-/** What the second-level cache of Hibernate costs, by JMH: {@code benchmarks/run --jmh benchmarks.hibernate}. */
+/** JMH benchmarks of Hibernate's second-level cache; run with {@code benchmarks/run --jmh benchmarks.hibernate}. */
 @NullMarked
 package io.concordcache.benchmarks.hibernate;
 

@@ -29,7 +29,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What an annotated method costs that hits, beside the cache's own get: {@code annotated} less {@code get}. */
+/** Measures the overhead of a hit on an annotated method: {@code annotated} minus {@code get}. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -40,10 +40,10 @@ public class AnnotatedHit {
     private static final int KEYS = 1 << 10;
     private static @Nullable CacheManager current;
 
-    /** Providers of JCache by class name. */
+    /** The JCache providers under test. */
     public enum Provider {
         CONCORD("io.concordcache.jcache.ConcordCachingProvider", true),
-        /** The quickest there is: a map that hands out references. */
+        /** The fastest baseline: a map that returns references. */
         CAFFEINE_REFERENCE("com.github.benmanes.caffeine.jcache.spi.CaffeineCachingProvider", false);
 
         private final String className;
@@ -55,7 +55,7 @@ public class AnnotatedHit {
         }
     }
 
-    /** The cache manager of the annotations. */
+    /** Produces the cache manager for the annotations. */
     @ApplicationScoped
     public static class Caches {
         @Produces
@@ -65,7 +65,7 @@ public class AnnotatedHit {
         }
     }
 
-    /** A method as applications have it. */
+    /** A typical cached method. */
     @ApplicationScoped
     public static class Service {
         @CacheResult(cacheName = "annotated")
@@ -74,7 +74,7 @@ public class AnnotatedHit {
         }
     }
 
-    /** Position among the keys, for each thread. */
+    /** A thread's position in the key sequence. */
     @State(Scope.Thread)
     public static class Next {
         private int position;
@@ -126,20 +126,20 @@ public class AnnotatedHit {
         }
     }
 
-    /** With a key that is there. */
+    /** Gets with a prebuilt key. */
     @Benchmark
     public @Nullable Object get(Next next) {
         return Objects.requireNonNull(cache).get(keys[next.next()]);
     }
 
-    /** The key is made of the parameters. */
+    /** Builds the key from the parameters, then gets. */
     @Benchmark
     public @Nullable Object keyAndGet(Next next) {
         int i = next.next();
         return Objects.requireNonNull(cache).get(MethodKey.of(names[i], i));
     }
 
-    /** The call of the bean's method. */
+    /** Calls the annotated method. */
     @Benchmark
     public Object annotated(Next next) {
         int i = next.next();

@@ -28,7 +28,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** One Concord member alone with durability memory, and caches that know one JVM only. */
+/** Compares a single Concord node with durability {@code memory} against single-JVM caches. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -51,13 +51,13 @@ public class OneJvm {
     private @Nullable Entries opened;
     private Object value = "";
 
-    /** Position among the keys, for each thread. */
+    /** A thread's position in the key sequence. */
     @State(Scope.Thread)
     public static class Next {
         private int position;
 
         String of(String[] keys) {
-            position += 7919; // a prime, so all keys come, not in the order of their memory
+            position += 7919; // a prime stride visits all keys, but not in memory order
             return keys[Integer.remainderUnsigned(position, keys.length)];
         }
     }

@@ -1,4 +1,4 @@
-/** Calls inside one JVM, measured by JMH; {@code benchmarks/run --jmh} starts them. */
+/** Single-JVM JMH benchmarks; run with {@code benchmarks/run --jmh}. */
 @NullMarked
 package io.concordcache.benchmarks.jmh;
 

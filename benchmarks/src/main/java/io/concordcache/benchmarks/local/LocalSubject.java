@@ -13,7 +13,7 @@ import org.cache2k.jcache.ExtendedMutableConfiguration;
 import org.cache2k.jcache.JCacheConfig;
 import org.jspecify.annotations.Nullable;
 
-/** A JCache provider that knows this JVM only. */
+/** A single-JVM JCache provider. */
 public abstract class LocalSubject implements Subject {
     private final String provider;
     private final boolean byValue;
@@ -24,34 +24,34 @@ public abstract class LocalSubject implements Subject {
         this.byValue = byValue;
     }
 
-    /** Caffeine that copies what it stores and returns. */
+    /** Caffeine with store-by-value. */
     public static final class Caffeine extends LocalSubject {
         public Caffeine() {
             super("com.github.benmanes.caffeine.jcache.spi.CaffeineCachingProvider", true);
         }
     }
 
-    /** Caffeine that hands out what was put. */
+    /** Caffeine with store-by-reference. */
     public static final class CaffeineByReference extends LocalSubject {
         public CaffeineByReference() {
             super("com.github.benmanes.caffeine.jcache.spi.CaffeineCachingProvider", false);
         }
     }
 
-    /** Ehcache that copies what it stores and returns. */
+    /** Ehcache with store-by-value. */
     public static final class Ehcache extends LocalSubject {
         public Ehcache() {
             super("org.ehcache.jsr107.EhcacheCachingProvider", true);
         }
     }
 
-    /** cache2k that copies what it stores and returns. */
+    /** cache2k with store-by-value. */
     public static final class Cache2k extends LocalSubject {
         public Cache2k() {
             super("org.cache2k.jcache.provider.JCacheProvider", true);
         }
 
-        /** It has a bound of 2,000 entries unless it is told otherwise. */
+        /** Lifts cache2k's default bound of 2,000 entries. */
         @Override
         MutableConfiguration<String, Object> unbounded() {
             ExtendedMutableConfiguration<String, Object> configuration = new ExtendedMutableConfiguration<>();

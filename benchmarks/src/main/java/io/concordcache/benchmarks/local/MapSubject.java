@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** No cache at all: a map of the JDK, with values as bytes. What any other cache adds to the heap is its own. */
+/** A plain JDK map with byte array values: the baseline for the heap overhead of the caches. */
 public final class MapSubject implements Subject {
     @Override
     public void start(Seat seat) {}

@@ -1,4 +1,4 @@
-/** Caches of one JVM, the limit of what a get can cost. */
+/** Single-JVM caches, which give a lower bound for the cost of a get. */
 @NullMarked
 package io.concordcache.benchmarks.local;
 

@@ -5,13 +5,13 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Puts one key again and again.
+ * Puts one key repeatedly.
  *
- * @param millis for so long, but once at least
+ * @param millis the duration; at least one put is made
  */
 public record Again(String key, int valueBytes, long millis) {
 
-    /** One word for each part. */
+    /** Encodes this record as space-separated fields. */
     public String toLine() {
         return "%s %d %d".formatted(key, valueBytes, millis);
     }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.cache.Cache;
 
-/** Buckets of Bucket4j in a JCache, as its manual sets them up. They do not become empty. */
+/** Bucket4j buckets in a JCache, configured as in Bucket4j's manual. They never run out of tokens. */
 final class Buckets {
     private static final long TOKENS = 1_000_000_000_000L;
 
@@ -25,12 +25,12 @@ final class Buckets {
         buckets = Bucket4jJCache.entryProcessorBasedBuilder(cache).build();
     }
 
-    /** With a proxy for each request, as a filter of a web application makes it. */
+    /** Takes a token through a new proxy per request, as a servlet filter does. */
     boolean take(String key) {
         return buckets.getProxy(key, () -> LIMIT).tryConsume(1);
     }
 
-    /** With one proxy, which joins the requests that wait. */
+    /** Takes a token through a shared proxy that batches waiting requests. */
     boolean takeTogether(String key) {
         return kept.computeIfAbsent(
                         key,

@@ -7,14 +7,17 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Several clients in one JVM, each with connections and copies of its own. They read what they are told to hold. */
+/**
+ * Several clients in one JVM, each with its own connections and near cache. They read keys on command in order to cache
+ * them.
+ */
 public final class Crowd implements Subject {
-    /** Names the class of the clients. */
+    /** The system property for the client class. */
     public static final String CLIENT = "benchmarks.crowd.client";
-    /** Says how many there are. */
+    /** The system property for the number of clients. */
     public static final String SIZE = "benchmarks.crowd.size";
 
-    /** The first read fetches the key; a system may keep only what is read again. */
+    /** The first read fetches the key; a system may cache only keys that are read again. */
     private static final int READS = 3;
 
     private final List<Subject> clients = new ArrayList<>();
@@ -37,7 +40,7 @@ public final class Crowd implements Subject {
         }
     }
 
-    /** Opens it at each of them; returns that of the first. */
+    /** Opens the cache on every client and returns the first client's. */
     @Override
     public Entries open(ValueType type) throws Exception {
         caches.clear();
@@ -47,7 +50,7 @@ public final class Crowd implements Subject {
         return caches.get(0);
     }
 
-    /** Returns when so many of them, each time the next ones, have read the key again and again. */
+    /** Makes the next {@code count} clients, round-robin, read the key repeatedly, and waits for them. */
     void hold(int count, String key) throws Exception {
         List<Future<@Nullable Object>> reads = new ArrayList<>();
         for (int i = 0; i < count; i++) {

@@ -7,16 +7,16 @@ import java.util.zip.DataFormatException;
 import org.HdrHistogram.Histogram;
 
 /**
- * What came of a {@link Task}.
+ * The result of a {@link Task}.
  *
  * @param operations calls, or entries for {@link Work#PUT_ALL}
- * @param nanos from the first to the last
- * @param batch how many operations each latency is the sum of
+ * @param nanos the total elapsed time
+ * @param batch the number of operations covered by each recorded latency
  * @param latencies in nanoseconds; empty for {@link Work#MIXED}
  */
 public record Done(long operations, long nanos, int batch, Histogram latencies) {
 
-    /** This and what was done after it, with latencies of the same batch. */
+    /** Combines this result with a later one of the same batch size. */
     public Done then(Done next) {
         Histogram both = latencies.copy();
         both.setAutoResize(true);
@@ -24,17 +24,17 @@ public record Done(long operations, long nanos, int batch, Histogram latencies) 
         return new Done(operations + next.operations, nanos + next.nanos, batch, both);
     }
 
-    /** Operations in a second. */
+    /** Returns the operations per second. */
     public double perSecond() {
         return operations * 1e9 / nanos;
     }
 
-    /** The nanoseconds that so many percent of the latencies do not exceed. */
+    /** Returns the latency at a percentile, in nanoseconds. */
     public double at(double percentile) {
         return (double) latencies.getValueAtPercentile(percentile);
     }
 
-    /** One word for each part. */
+    /** Encodes this record as space-separated fields. */
     String toLine() {
         return operations + " " + nanos + " " + batch + " " + encodedLatencies();
     }
@@ -45,20 +45,20 @@ public record Done(long operations, long nanos, int batch, Histogram latencies) 
                 Long.parseLong(words[0]), Long.parseLong(words[1]), Integer.parseInt(words[2]), decode(words[3]));
     }
 
-    /** The latencies as one word. */
+    /** Encodes the latencies as Base64. */
     public String encodedLatencies() {
         ByteBuffer buffer = ByteBuffer.allocate(latencies.getNeededByteBufferCapacity());
         int length = latencies.encodeIntoCompressedByteBuffer(buffer);
         return Base64.getEncoder().encodeToString(Arrays.copyOf(buffer.array(), length));
     }
 
-    /** What {@link #encodedLatencies} encoded. */
+    /** Decodes the result of {@link #encodedLatencies}. */
     public static Histogram decode(String word) {
         try {
             return Histogram.decodeFromCompressedByteBuffer(
                     ByteBuffer.wrap(Base64.getDecoder().decode(word)), 0);
         } catch (DataFormatException e) {
-            throw new IllegalArgumentException("no histogram: " + word, e);
+            throw new IllegalArgumentException("invalid histogram: " + word, e);
         }
     }
 }

@@ -3,7 +3,7 @@ package io.concordcache.benchmarks.member;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A cache of a system under test. Each call returns when the system says that it is done. */
+/** A cache of a system under test. Each call returns once the system has acknowledged it. */
 public interface Entries {
     @Nullable
     Object get(String key) throws Exception;
@@ -16,8 +16,8 @@ public interface Entries {
         throw new UnsupportedOperationException("this system's cache cannot be cleared");
     }
 
-    /** Takes a token of the bucket of a key, in a cache of {@link ValueType#BYTES}; false if there is none. */
+    /** Takes a token from the key's bucket in a {@link ValueType#BYTES} cache. Returns false if the bucket is empty. */
     default boolean take(String key, Work how) throws Exception {
-        throw new UnsupportedOperationException("there are no buckets");
+        throw new UnsupportedOperationException("this system does not support buckets");
     }
 }

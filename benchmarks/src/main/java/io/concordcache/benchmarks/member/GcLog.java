@@ -9,12 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the JVM wrote to {@code -Xlog:gc:file=}.
+ * Reads the JVM's GC log ({@code -Xlog:gc:file=}).
  *
- * @param from how many bytes of it are known already
+ * @param from the number of bytes already read
  */
 public record GcLog(Path file, int from) {
-    /** Its name in the directory of a member. */
+    /** The file name in a member's directory. */
     public static final String FILE = "gc.log";
 
     private static final Pattern PAUSE = Pattern.compile("Pause .* ([0-9.]+)ms$", Pattern.MULTILINE);
@@ -40,14 +40,14 @@ public record GcLog(Path file, int from) {
     }
 
     /**
-     * Pauses of the collector since they were last asked for.
+     * The GC pauses since the previous read.
      *
-     * @param end up to where the log was read
+     * @param end the offset up to which the log was read
      */
     public record Pauses(int count, double totalMillis, double longestMillis, int end) {
         public static final Pauses NONE = new Pauses(0, 0, 0, 0);
 
-        /** Those of two JVMs. */
+        /** Combines the pauses of two JVMs. */
         public Pauses and(Pauses other) {
             return new Pauses(
                     count + other.count,

@@ -6,18 +6,18 @@ import javax.cache.CacheManager;
 import javax.cache.configuration.MutableConfiguration;
 import org.jspecify.annotations.Nullable;
 
-/** A JCache; only systems that are one need JCache on their class path. */
+/** Adapts a JCache. Only systems that use this class need JCache on their class path. */
 public final class JCacheEntries implements Entries {
     private final Cache<String, Object> cache;
     private @Nullable Buckets buckets;
 
-    /** The types of the cache do not matter, its values are of one type. */
+    /** Wraps a cache. Its declared value type is irrelevant, because all its values have one type. */
     @SuppressWarnings("unchecked")
     public JCacheEntries(Cache<String, ?> cache) {
         this.cache = (Cache<String, Object>) cache;
     }
 
-    /** The cache for values of this type: the one that is there, or a new one with the defaults of the system. */
+    /** Returns the cache for this value type, creating it with the system's defaults if necessary. */
     public static JCacheEntries open(CacheManager manager, ValueType type) {
         Cache<String, ?> known = manager.getCache(type.name());
         return new JCacheEntries(known != null ? known : create(manager, type.name(), type.javaType()));
@@ -52,7 +52,7 @@ public final class JCacheEntries implements Entries {
         return how == Work.TAKE ? buckets().take(key) : buckets().takeTogether(key);
     }
 
-    /** The types of the cache are those of its values, which are arrays if there are buckets. */
+    /** The cast is safe because buckets are used only in caches of byte arrays. */
     @SuppressWarnings("unchecked")
     private Cache<String, byte[]> bytes() {
         return (Cache<String, byte[]>) (Cache<String, ?>) cache;

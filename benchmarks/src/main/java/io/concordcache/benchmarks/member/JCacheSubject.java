@@ -7,7 +7,7 @@ import javax.cache.configuration.CompleteConfiguration;
 /** A member that can open a JCache with a given configuration. */
 public interface JCacheSubject extends Subject {
 
-    /** The cache of this name, with each entry on up to three members. Called on one member after the other. */
+    /** Opens the named cache, with each entry on up to three members. Called on one member at a time. */
     Cache<String, String> open(String name, CompleteConfiguration<String, String> configuration);
 
     /**

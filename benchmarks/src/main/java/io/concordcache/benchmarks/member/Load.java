@@ -17,18 +17,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** The threads that load one cache of a member. */
+/** Runs a task's worker threads against one cache of a member. */
 public final class Load {
     private static final int VALUES = 64;
     private static final int PROBES = 21;
 
-    /** Gets below this time are timed together, or the clock would be what is measured. */
+    /** Gets faster than this are timed in batches; otherwise reading the clock would dominate. */
     private static final long FAST_NANOS = 5_000;
 
-    /** {@link Work#PUT_UNREAD} gets one of the first so many keys after as many puts. */
+    /** {@link Work#PUT_UNREAD} does one get per this many puts, cycling through this many keys. */
     private static final int READ = 50;
 
-    /** Where {@link Work#GET_NEXT} goes on, whichever load it was before. */
+    /** The position of {@link Work#GET_NEXT}, which carries over between runs. */
     private static final AtomicLong TURN = new AtomicLong();
 
     private static final AtomicReference<String[]> KEYS = new AtomicReference<>(new String[0]);
@@ -47,7 +47,7 @@ public final class Load {
         Arrays.setAll(values, i -> task.type().make(random, task.valueBytes()));
     }
 
-    /** The first so many; made once, for there may be many. */
+    /** Returns the first {@code count} keys. They are cached, because there may be many. */
     private static String[] keys(int count) {
         String[] known = KEYS.updateAndGet(before -> before.length < count ? made(count) : before);
         return Arrays.copyOf(known, count);
@@ -59,13 +59,13 @@ public final class Load {
         return keys;
     }
 
-    /** 16 characters. */
+    /** Returns the 16-character key for a number. */
     public static String key(long number) {
         String digits = Long.toString(number); // a format string would cost more than some systems' puts
         return "key-000000000000".substring(0, 16 - digits.length()) + digits;
     }
 
-    /** Writes all keys, with a value of its own each. */
+    /** Writes all keys, each with a distinct value. */
     public static void fill(Entries entries, ValueType type, int valueBytes, long keys) throws Exception {
         fill(entries, type, valueBytes, 0, keys);
     }
@@ -207,7 +207,7 @@ public final class Load {
             }
         }
 
-        /** What is read goes to a field, so that the compiler cannot do without it. */
+        /** Stores the value in a field, so that the JIT cannot eliminate the read. */
         private void get(String key) throws Exception {
             seen = entries.get(key);
             if (seen == null) {
@@ -224,7 +224,7 @@ public final class Load {
             return some;
         }
 
-        /** Below the bound; xorshift, a nanosecond. */
+        /** Returns a random number below the bound, using xorshift (about a nanosecond). */
         private int next(int bound) {
             random ^= random << 13;
             random ^= random >>> 7;

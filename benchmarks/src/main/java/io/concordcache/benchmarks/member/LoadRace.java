@@ -21,7 +21,10 @@ import javax.cache.configuration.MutableConfiguration;
 import javax.cache.integration.CacheLoader;
 import javax.cache.integration.CacheLoaderException;
 
-/** One member's part in the count of stale reads: readers with a slow loader, and a writer that updates a row and removes its key. */
+/**
+ * One member's workload for counting stale reads: readers with a slow loader, and a writer that updates a row and
+ * removes its key.
+ */
 public final class LoadRace {
     /** The system property that names the file of the database. */
     public static final String DATABASE = "benchmarks.database";
@@ -44,9 +47,9 @@ public final class LoadRace {
     }
 
     /**
-     * What readers and writers did.
+     * Operation counts of the readers and writers.
      *
-     * @param staleReads that returned a version older than a removal that was acknowledged before they began
+     * @param staleReads reads that returned a version older than a removal acknowledged before the read began
      */
     public record Counts(long reads, long staleReads, long removals) {
         public static final Counts NONE = new Counts(0, 0, 0);
@@ -66,7 +69,7 @@ public final class LoadRace {
         }
     }
 
-    /** Makes the loader, in whichever member a system wants it. */
+    /** Creates the loader on whichever member the system runs it. */
     public record LoaderFactory(String database) implements Factory<CacheLoader<String, String>> {
         @Override
         public CacheLoader<String, String> create() {
@@ -74,7 +77,7 @@ public final class LoadRace {
         }
     }
 
-    /** Reads the row first and then takes its time, as a query with a slow answer does. */
+    /** Reads the row and then sleeps, like a query with a slow response. */
     private record Loader(Rows rows) implements CacheLoader<String, String> {
         @Override
         public String load(String key) {
@@ -124,7 +127,7 @@ public final class LoadRace {
         cache(form).clear();
     }
 
-    /** Reads and writes for this time. */
+    /** Reads and writes for the given time. */
     Counts run(Form form, Duration time) throws ExecutionException, InterruptedException {
         long deadline = System.nanoTime() + time.toNanos();
         List<Callable<Counts>> tasks = new ArrayList<>();
@@ -168,7 +171,10 @@ public final class LoadRace {
         return new Counts(reads, stale, 0);
     }
 
-    /** The rows of which this member reads an old version; call it when all members have stopped. */
+    /**
+     * Returns the rows for which this member reads a stale version. Call only after all members have stopped their
+     * load.
+     */
     List<Integer> staleRows(Form form) {
         return IntStream.range(0, Rows.COUNT)
                 .filter(row -> readsStale(form, row))

@@ -18,7 +18,7 @@ import java.util.logging.LogManager;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The process of a member or a client: does what it reads, a line for each command, until there is no more. */
+/** The main class of a member or client process. Executes one command per input line until end of input. */
 public final class MemberMain {
     private final Subject subject;
     private final Map<ValueType, Entries> caches = new EnumMap<>(ValueType.class);
@@ -31,11 +31,11 @@ public final class MemberMain {
     }
 
     /** Takes the class of the {@link Subject} and the {@link Seat}. */
-    @SuppressWarnings("CatchAndPrintStackTrace") // it goes to the log of this process, the driver gets the message
+    @SuppressWarnings("CatchAndPrintStackTrace") // the stack trace goes to this process's log; the driver gets the message
     public static void main(String[] args) throws Exception {
         LogManager.getLogManager().reset();
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
-        System.setOut(System.err); // systems greet
+        System.setOut(System.err); // some systems print banners
         Seat seat = Seat.of(Arrays.asList(args).subList(1, args.length));
         MemberMain member = new MemberMain(
                 Class.forName(args[0])
@@ -65,7 +65,7 @@ public final class MemberMain {
             out.println(failure(e));
         }
         member.subject.end();
-        Runtime.getRuntime().halt(0); // systems have threads that stay, and there is nothing to be kept
+        Runtime.getRuntime().halt(0); // systems leave threads running, and no data needs to be kept
     }
 
     private static String failure(Exception e) {
@@ -149,7 +149,7 @@ public final class MemberMain {
         return cache;
     }
 
-    /** What is in use after collections until it does not shrink by more than a hundredth. */
+    /** Returns the used heap, repeating GC until it shrinks by no more than 1%. */
     private static long usedHeap() {
         long before = Long.MAX_VALUE;
         long used = collect();

@@ -6,14 +6,14 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * What an application does that uses a cache now and then: one thread puts and gets in turn, evenly spaced.
+ * A low-rate workload: one thread alternates puts and gets at even intervals.
  *
- * @param perSecond how many puts, and as many gets
+ * @param perSecond puts per second, with the same number of gets
  */
 public record Pace(int valueBytes, int perSecond, long millis) {
     private static final int KEYS = 1000;
 
-    /** One word for each part. */
+    /** Encodes this record as space-separated fields. */
     public String toLine() {
         return "%d %d %d".formatted(valueBytes, perSecond, millis);
     }
@@ -23,7 +23,7 @@ public record Pace(int valueBytes, int perSecond, long millis) {
         return new Pace(Integer.parseInt(words[0]), Integer.parseInt(words[1]), Long.parseLong(words[2]));
     }
 
-    /** Gets what it has just put. What a long call delays is left out, and not made up for. */
+    /** Runs the workload; each get reads the key just put. Operations missed during a slow call are skipped. */
     Result run(Entries entries) throws Exception {
         SplittableRandom random = new SplittableRandom();
         Histogram puts = new Histogram(3);
@@ -66,7 +66,7 @@ public record Pace(int valueBytes, int perSecond, long millis) {
         return new Done(latencies.getTotalCount(), nanos, 1, latencies);
     }
 
-    /** What came of it. */
+    /** The results of the puts and the gets. */
     public record Result(Done puts, Done gets) {
         private static final String AND = " and ";
 

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What a client sees of a Raft cluster.
+ * A client's view of a Raft cluster.
  *
- * @param leader number of the leader, from 0; -1 during an election
- * @param entries in all caches of the member that has most
- * @param snapshotIndex the lowest of all members
- * @param applied the applied index of each member; -1 for one that does not answer
+ * @param leader the leader's zero-based index; -1 during an election
+ * @param entries the highest entry count of any member, over all caches
+ * @param snapshotIndex the lowest snapshot index of any member
+ * @param applied the applied index of each member; -1 if it does not respond
  */
 public record RaftStatus(long term, int leader, long entries, long snapshotIndex, List<Long> applied) {
     public RaftStatus {
@@ -28,7 +28,7 @@ public record RaftStatus(long term, int leader, long entries, long snapshotIndex
                 + applied.stream().map(String::valueOf).collect(Collectors.joining(" "));
     }
 
-    /** Reads a client's answer to the command {@code status}. */
+    /** Parses a client's response to the {@code status} command. */
     public static RaftStatus of(String line) {
         List<Long> numbers =
                 Arrays.stream(line.split(" ", -1)).map(Long::valueOf).toList();

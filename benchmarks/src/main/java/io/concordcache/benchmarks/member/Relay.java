@@ -15,12 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Hands connections on between the loopback addresses of two networks, through sockets in a directory that both see: one
- * relay leads from ports into the directory, the other from there to the same ports. So a process without any other network
- * finds servers where they are, until it is {@link #cut} off.
+ * Forwards loopback connections between two network namespaces through Unix domain sockets in a shared directory. One
+ * relay forwards from TCP ports to the sockets, the other from the sockets to the same ports. An isolated process thus
+ * reaches the servers at their usual addresses until {@link #cut} is called.
  */
 public final class Relay implements AutoCloseable {
-    /** Names the directory to a process in a network of its own. */
+    /** The system property that passes the socket directory to the isolated process. */
     public static final String DIRECTORY = "benchmarks.relay";
 
     private static final int BUFFER = 1 << 16;
@@ -30,7 +30,7 @@ public final class Relay implements AutoCloseable {
 
     private Relay() {}
 
-    /** From these ports into the directory. */
+    /** Forwards from these ports to the sockets in the directory. */
     static Relay fromPorts(List<Integer> ports, Path directory) throws IOException {
         Relay relay = new Relay();
         for (int port : ports) {
@@ -39,7 +39,7 @@ public final class Relay implements AutoCloseable {
         return relay;
     }
 
-    /** From the directory to these ports. */
+    /** Forwards from the sockets in the directory to these ports. */
     public static Relay toPorts(Path directory, List<Integer> ports) throws IOException {
         Relay relay = new Relay();
         for (int port : ports) {
@@ -79,11 +79,11 @@ public final class Relay implements AutoCloseable {
             start(() -> pass(caller, called));
             start(() -> pass(called, caller));
         } catch (IOException e) {
-            caller.close(); // nobody is there, and the next caller may have more luck
+            caller.close(); // the target is not listening; a later connection may succeed
         }
     }
 
-    /** Until one of them ends the connection. */
+    /** Copies bytes until either side closes the connection. */
     private void pass(SocketChannel from, SocketChannel to) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BUFFER);
         try {
@@ -115,7 +115,7 @@ public final class Relay implements AutoCloseable {
                     try {
                         task.run();
                     } catch (IOException e) {
-                        // one side has ended
+                        // one side has closed the connection
                     }
                 },
                 "relay");
@@ -129,7 +129,7 @@ public final class Relay implements AutoCloseable {
         }
     }
 
-    /** Passes nothing on any more, and ends no connection: neither side is told. */
+    /** Simulates a network partition: stops forwarding without closing any connection. */
     public void cut() {
         isCut = true;
     }

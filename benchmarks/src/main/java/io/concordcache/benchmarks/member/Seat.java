@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The place of a member in its cluster, or of a client of it.
+ * The position, ports and directory of a member or client in its cluster.
  *
- * @param number of this member, from 0; a client has the number of members
- * @param ports one of each member, free on the loopback address
- * @param morePorts one more of each member
- * @param directory of this member alone, exists and is empty
+ * @param number the zero-based member index; for a client, the number of members
+ * @param ports one free loopback port per member
+ * @param morePorts a second port per member
+ * @param directory an existing, empty directory for this member only
  */
 public record Seat(int number, List<Integer> ports, List<Integer> morePorts, Path directory) {
     public static final String HOST = "127.0.0.1";
@@ -29,7 +29,7 @@ public record Seat(int number, List<Integer> ports, List<Integer> morePorts, Pat
         return ports.get(number);
     }
 
-    /** As arguments of {@link MemberMain}. */
+    /** Encodes this record as arguments for {@link MemberMain}. */
     public List<String> toArguments() {
         return List.of(String.valueOf(number), joined(ports), joined(morePorts), directory.toString());
     }

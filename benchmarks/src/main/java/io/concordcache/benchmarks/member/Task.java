@@ -1,14 +1,14 @@
 package io.concordcache.benchmarks.member;
 
 /**
- * What one member is told to do.
+ * A workload for one member.
  *
- * @param valueBytes of a value
- * @param keys that are there, and among which to choose
+ * @param valueBytes the value size
+ * @param keys the number of existing keys to choose from
  */
 public record Task(Work work, ValueType type, int valueBytes, int keys, int threads, long millis) {
 
-    /** One word for each part. */
+    /** Encodes this record as space-separated fields. */
     public String toLine() {
         return "%s %s %d %d %d %d".formatted(work, type, valueBytes, keys, threads, millis);
     }

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** What the values are. */
+/** The type of the cached values. */
 public enum ValueType {
-    /** A String of so many characters, which nobody can change. */
+    /** An immutable String of the requested length. */
     STRING(String.class) {
         @Override
         public Object make(SplittableRandom random, int bytes) {
@@ -14,7 +14,7 @@ public enum ValueType {
         }
     },
 
-    /** A list of four Strings that have so many characters together, which whoever gets it can change. */
+    /** A mutable list of four Strings with the requested total length. */
     LIST(ArrayList.class) {
         @Override
         public Object make(SplittableRandom random, int bytes) {
@@ -26,7 +26,7 @@ public enum ValueType {
         }
     },
 
-    /** So many bytes. */
+    /** A byte array of the requested length. */
     BYTES(byte[].class) {
         @Override
         public Object make(SplittableRandom random, int bytes) {
@@ -47,7 +47,7 @@ public enum ValueType {
         return javaType;
     }
 
-    /** A value at random. */
+    /** Creates a random value. */
     public abstract Object make(SplittableRandom random, int bytes);
 
     private static String text(SplittableRandom random, int length) {

@@ -1,27 +1,27 @@
 package io.concordcache.benchmarks.member;
 
-/** What a thread does again and again, with keys at random. */
+/** The operation that a worker thread repeats, on random keys unless noted otherwise. */
 public enum Work {
-    /** Gets a key that is there. */
+    /** Gets an existing key. */
     GET,
-    /** The same, timed one by one however quick it is. */
+    /** Like {@link #GET}, but always timed individually. */
     GET_ONE,
-    /** Gets all keys in turn, so that none is read again for long. */
+    /** Gets all keys in sequence, so that no key is read again for a long time. */
     GET_NEXT,
     /** 99 gets and a put. */
     MIXED,
-    /** Puts a key that is there. */
+    /** Puts an existing key. */
     PUT,
-    /** Puts a key of the last {@value #UNREAD}, which no other work reads; gets another one now and then, as applications do. */
+    /** Puts one of the last {@value #UNREAD} keys, which no workload reads, and occasionally gets another key. */
     PUT_UNREAD,
     /** Puts {@value #BATCH} keys at once. */
     PUT_ALL,
-    /** Takes a token of one bucket, the same for all, which does not become empty. */
+    /** Takes a token from one shared bucket that never runs out. */
     TAKE,
-    /** The same, where Bucket4j joins the requests that wait in one JVM. */
+    /** Like {@link #TAKE}, with Bucket4j batching the waiting requests in each JVM. */
     TAKE_TOGETHER;
 
-    /** Keys of a {@link #PUT_ALL}, and gets of those too fast to be timed one by one. */
+    /** The number of keys per {@link #PUT_ALL}, and of gets per timed batch. */
     public static final int BATCH = 1000;
 
     public static final int UNREAD = 10_000;

@@ -1,6 +1,6 @@
 /**
- * What runs in the JVM of a member: the system under test behind one interface, and the load on it. Needs the JDK and
- * HdrHistogram only, so that it fits on the class path of any system.
+ * The code that runs in a member's JVM: the adapter interface for systems under test, and the workloads. Depends only
+ * on the JDK and HdrHistogram, so that it works on any system's class path.
  */
 @NullMarked
 package io.concordcache.benchmarks.member;

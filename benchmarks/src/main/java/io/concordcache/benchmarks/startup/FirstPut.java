@@ -5,7 +5,7 @@ import javax.cache.CacheManager;
 import javax.cache.Caching;
 import javax.cache.configuration.MutableConfiguration;
 
-/** The least that an application does with the embedded default; says when it is done, and ends. */
+/** A minimal application: does one put on the default embedded store, prints a marker and exits. */
 final class FirstPut {
     static final String DONE = "done";
 

@@ -19,15 +19,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Prints how long {@code examples/spring} takes from the start of its process until Spring Boot says that it has started, with the starter
- * and without, and writes it to {@code spring-start.tsv}. Arguments: class path of the example; folder for the figures.
+ * Measures the time from process start until Spring Boot reports that {@code examples/spring} has started, with and
+ * without the starter. Prints it and writes {@code spring-start.tsv}. Takes the example's class path and the output
+ * directory.
  */
 final class SpringStart {
     private static final int ROUNDS = 21;
-    private static final long PATIENCE_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
     private static final String APPLICATION = "io.concordcache.examples.spring.Application";
 
-    /** @param without how the names of the jars begin that the application does not have */
+    /** @param without name prefixes of the jars to remove from the class path */
     private record Way(String name, List<String> without, boolean cachesEntities) {}
 
     private static final List<Way> WAYS = List.of(
@@ -44,7 +45,7 @@ final class SpringStart {
         long[][] nanos = new long[WAYS.size()][ROUNDS];
         for (int round = 0; round < ROUNDS; round++) {
             System.err.println("round " + (round + 1) + " of " + ROUNDS);
-            for (int i = 0; i < WAYS.size(); i++) { // in turns, so that a busy moment meets all
+            for (int i = 0; i < WAYS.size(); i++) { // interleaved, so that background load affects all variants
                 int way = (round + i) % WAYS.size();
                 nanos[way][round] = start(args[0], WAYS.get(way));
             }
@@ -71,7 +72,7 @@ final class SpringStart {
         return new Figure(row, column, (double) Arrays.stream(nanos).sorted().toArray()[rank], Unit.NANOSECONDS);
     }
 
-    /** In nanoseconds. */
+    /** Returns the startup time in nanoseconds. */
     private static long start(String classPath, Way way) throws IOException, InterruptedException {
         String jars = Stream.of(classPath.split(File.pathSeparator, -1))
                 .filter(jar -> way.without.stream().noneMatch(new File(jar).getName()::startsWith))
@@ -86,7 +87,7 @@ final class SpringStart {
                         "--concord.hibernate.enabled=" + way.cachesEntities)
                 .redirectErrorStream(true)
                 .start();
-        CompletableFuture.delayedExecutor(PATIENCE_SECONDS, TimeUnit.SECONDS).execute(process::destroyForcibly);
+        CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS).execute(process::destroyForcibly);
         StringBuilder said = new StringBuilder();
         try (BufferedReader in = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = in.readLine(); line != null; line = in.readLine()) {

@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Prints the time from the start of a process until its first {@code put} was answered, which it also writes to {@code
- * start.tsv}, and the jars that it needs at run time with their sizes. Arguments: class path; file with the tree of
- * dependencies; folder for the archive of classes and the figures.
+ * Measures the time from process start until the first {@code put} returns. Prints it, writes {@code start.tsv}, and
+ * lists the runtime jars with their sizes. Takes the class path, the dependency tree file, and the directory for the
+ * CDS archive and the figures.
  */
 final class StartUp {
     private static final int RUNS = 10;
@@ -28,7 +28,7 @@ final class StartUp {
     private static final double MEGABYTE = 1e6;
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /** Options of a JVM, and how long it took with them. */
+    /** A set of JVM options and the times measured with it. */
     private record Way(String name, List<String> options, List<Double> seconds) {
         Way(String name, List<String> options) {
             this(name, options, new ArrayList<>());
@@ -56,7 +56,7 @@ final class StartUp {
                         List.of("-XX:SharedArchiveFile=" + archive, "-XX:TieredStopAtLevel=1")),
                 new Way("without any archive, not even the JDK's (`-Xshare:off`)", List.of("-Xshare:off")));
         for (int run = 0; run < RUNS; run++) {
-            for (Way way : ways) { // in turns, so that a busy moment meets all
+            for (Way way : ways) { // interleaved, so that background load affects all variants
                 way.seconds.add(startUp.run(way.options));
             }
         }
@@ -81,7 +81,7 @@ final class StartUp {
                 new Figure(way.name, "slowest", sorted[RUNS - 1], Unit.NANOSECONDS));
     }
 
-    /** From the start of the process to its word, in seconds. */
+    /** Returns the seconds from process start until it prints its marker. */
     private double run(List<String> options) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -103,7 +103,7 @@ final class StartUp {
         }
     }
 
-    /** Each line of the tree with the size of its jar. */
+    /** Prints the dependency tree with the size of each jar. */
     private void printTree(Path tree) throws IOException {
         Map<String, File> jars = new HashMap<>();
         Arrays.stream(classPath.split(File.pathSeparator, -1))

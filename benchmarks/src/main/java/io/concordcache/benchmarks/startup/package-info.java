@@ -1,4 +1,4 @@
-/** How long an application waits for its first answer, and what it loads for that. */
+/** Measures application startup time and the size of the runtime dependencies. */
 @NullMarked
 package io.concordcache.benchmarks.startup;
 

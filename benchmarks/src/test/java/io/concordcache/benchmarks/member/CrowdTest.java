@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class CrowdTest {
-    /** How often each client has read, by its number. */
+    /** The read count of each client, by index. */
     private static final Map<Integer, AtomicInteger> READS = new ConcurrentHashMap<>();
 
     /** A client that has the key {@code k}. */

@@ -14,7 +14,7 @@ class LoadTest {
 
     private final Seen seen = new Seen();
 
-    /** Has every key, and notes what is asked. */
+    /** Contains every key and records the calls. */
     private static final class Seen implements Entries {
         private final List<String> gets = Collections.synchronizedList(new ArrayList<>());
         private final List<String> puts = Collections.synchronizedList(new ArrayList<>());
@@ -43,7 +43,7 @@ class LoadTest {
     @Test
     void eachKeyIsReadBeforeOneIsReadAgain() throws Exception {
         assertThat(run(Work.GET_NEXT, 1).operations()).isEqualTo(seen.gets.size());
-        Done unused = run(Work.GET_NEXT, 1); // goes on where the other has ended
+        Done unused = run(Work.GET_NEXT, 1); // continues where the previous run stopped
         int each = KEYS - Work.UNREAD;
         assertThat(seen.gets).hasSizeGreaterThan(each);
         assertThat(new HashSet<>(seen.gets.subList(0, each))).hasSize(each);

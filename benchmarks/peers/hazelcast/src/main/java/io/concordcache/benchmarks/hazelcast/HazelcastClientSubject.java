@@ -19,8 +19,8 @@ import javax.cache.Caching;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of Hazelcast, by JCache, whose caches have as many backups as those of members. It has a near cache if the property
- * {@code benchmarks.near} is true.
+ * A Hazelcast JCache client whose caches have the same backup count as the members'. It has a near cache if the
+ * property {@code benchmarks.near} is true.
  */
 public final class HazelcastClientSubject implements Subject {
     private @Nullable CacheManager manager;
@@ -34,7 +34,7 @@ public final class HazelcastClientSubject implements Subject {
         if (Boolean.getBoolean("benchmarks.near")) {
             for (ValueType type : ValueType.values()) {
                 config.addNearCacheConfig(
-                        new NearCacheConfig(type.name()).setInMemoryFormat(InMemoryFormat.OBJECT)); // the faster one
+                        new NearCacheConfig(type.name()).setInMemoryFormat(InMemoryFormat.OBJECT)); // the faster format
             }
         }
         backups = Math.min(2, seat.ports().size() - 1);
@@ -57,7 +57,7 @@ public final class HazelcastClientSubject implements Subject {
     private <V> CacheConfig<String, V> config(String name, Class<V> type) {
         CacheConfig<String, V> config = new CacheConfig<String, V>(name).setBackupCount(backups);
         config.setTypes(String.class, type);
-        // a cache of Hazelcast has to have a bound and a policy: this one is never reached
+        // Hazelcast requires a size bound and an eviction policy; this bound is never reached
         config.getEvictionConfig().setSize(Integer.MAX_VALUE).setEvictionPolicy(EvictionPolicy.LRU);
         return config;
     }

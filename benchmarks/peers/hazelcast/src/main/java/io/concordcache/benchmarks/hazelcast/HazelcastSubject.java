@@ -21,10 +21,12 @@ import javax.cache.CacheManager;
 import javax.cache.configuration.CompleteConfiguration;
 import org.jspecify.annotations.Nullable;
 
-/** Hazelcast: an ICache whose entries are on all members up to three, each write acknowledged by all that hold it. */
+/**
+ * A Hazelcast member with an ICache. Each entry is stored on up to three members, all of which acknowledge each write.
+ */
 public final class HazelcastSubject implements JCacheSubject {
     static final String CLUSTER = "benchmarks";
-    private static final long PATIENCE_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
 
     private @Nullable HazelcastInstance instance;
     private int backups;
@@ -34,7 +36,7 @@ public final class HazelcastSubject implements JCacheSubject {
         var unused = start(seat, new Config());
     }
 
-    /** Starts a member that has this configuration besides. */
+    /** Starts a member, adding the cluster settings to the given configuration. */
     public HazelcastInstance start(Seat seat, Config config) {
         config.setClusterName(CLUSTER);
         config.setProperty("hazelcast.logging.type", "none")
@@ -51,11 +53,11 @@ public final class HazelcastSubject implements JCacheSubject {
         backups = Math.min(2, seat.members() - 1);
         HazelcastInstance started = Hazelcast.newHazelcastInstance(config);
         instance = started;
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (started.getCluster().getMembers().size() < seat.members()
                 || !started.getPartitionService().isClusterSafe()) {
             if (System.nanoTime() > deadline) {
-                throw new IllegalStateException("the cluster does not become complete");
+                throw new IllegalStateException("timed out waiting for the cluster to form");
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
@@ -66,7 +68,7 @@ public final class HazelcastSubject implements JCacheSubject {
     public Entries open(ValueType type) {
         HazelcastInstance started = Objects.requireNonNull(instance, "not started");
         CacheSimpleConfig cache = new CacheSimpleConfig(type.name()).setBackupCount(backups);
-        // a cache of Hazelcast has to have a bound and a policy: this one is never reached
+        // Hazelcast requires a size bound and an eviction policy; this bound is never reached
         cache.getEvictionConfig().setSize(Integer.MAX_VALUE).setEvictionPolicy(EvictionPolicy.LRU);
         started.getConfig().addCacheConfig(cache); // the same on each member
         return new JCacheEntries(started.getCacheManager().getCache(type.name()));

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Ignite: an atomic cache that is replicated to all members, each write acknowledged by all. */
 public final class IgniteSubject implements Subject {
-    private static final long PATIENCE_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
 
     private @Nullable Ignite ignite;
 
@@ -54,10 +54,10 @@ public final class IgniteSubject implements Subject {
         configuration.setClientConnectorConfiguration(null);
         Ignite started = Ignition.start(configuration);
         ignite = started;
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (started.cluster().nodes().size() < seat.members()) {
             if (System.nanoTime() > deadline) {
-                throw new IllegalStateException("the cluster does not become complete");
+                throw new IllegalStateException("timed out waiting for the cluster to form");
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }

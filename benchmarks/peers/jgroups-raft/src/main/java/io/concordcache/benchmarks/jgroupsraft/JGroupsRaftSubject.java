@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** jgroups-raft: its replicated map, with a log in memory and linearizable gets. */
 public final class JGroupsRaftSubject implements Subject {
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(100).toNanos();
+    private static final long TIMEOUT_NANOS = Duration.ofSeconds(100).toNanos();
 
     private @Nullable ReplicatedStateMachine<String, Object> map;
     private @Nullable RAFT raft;
@@ -40,10 +40,10 @@ public final class JGroupsRaftSubject implements Subject {
         channel.connect("benchmarks");
         RAFT protocol = channel.getProtocolStack().findProtocol(RAFT.class);
         raft = protocol;
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (channel.getView().size() < seat.members() || protocol.leader() == null) {
             if (System.nanoTime() > deadline) {
-                throw new IllegalStateException("the cluster does not become complete");
+                throw new IllegalStateException("timed out waiting for the cluster to form");
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
@@ -59,7 +59,7 @@ public final class JGroupsRaftSubject implements Subject {
         return Objects.requireNonNull(raft, "not started").isLeader() ? Role.LEADER : Role.FOLLOWER;
     }
 
-    /** There is one map only, so keys of other types are told apart by a prefix. */
+    /** There is only one map, so keys for other value types get a prefix. */
     private record Replicated(ReplicatedStateMachine<String, Object> map, String prefix) implements Entries {
         @Override
         public @Nullable Object get(String key) throws Exception {

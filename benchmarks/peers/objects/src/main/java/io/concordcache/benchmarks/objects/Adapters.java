@@ -23,7 +23,7 @@ import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.jcache.JCacheCacheManager;
 import org.springframework.context.annotation.Configuration;
 
-/** A CDI container and a Spring context on one cache manager. */
+/** A CDI container and a Spring context that share one cache manager. */
 final class Adapters {
     private static final String ATTRIBUTE = "value";
     private static @Nullable CacheManager starting;
@@ -32,7 +32,7 @@ final class Adapters {
     final BiFunction<String, Integer, Object> cacheable;
     private final ConcordSessionRepository sessions;
 
-    /** The cache manager of the container that is starting. */
+    /** Produces the cache manager for the container that is starting. */
     @ApplicationScoped
     public static class Caches {
         @Produces
@@ -42,7 +42,7 @@ final class Adapters {
         }
     }
 
-    /** A bean of CDI. */
+    /** A CDI bean with a cached method. */
     @ApplicationScoped
     public static class CdiService {
         @CacheResult(cacheName = "cdi")
@@ -51,7 +51,7 @@ final class Adapters {
         }
     }
 
-    /** A bean of Spring. */
+    /** A Spring bean with a cached method. */
     public static class SpringService {
         @Cacheable("spring")
         public Object find(String shape, int id) {
@@ -89,11 +89,11 @@ final class Adapters {
                 .initialize()
                 .select(CdiService.class)
                 .get();
-        var unused = service.find(Shape.STRING.name(), 0); // asks for the manager
+        var unused = service.find(Shape.STRING.name(), 0); // forces the manager to be resolved now
         return service;
     }
 
-    /** Creates a session for each value; the result finds it and reads the attribute. */
+    /** Creates a session per value, and returns a function that finds a session and reads its attribute. */
     IntFunction<@Nullable Object> session(Shape shape) {
         String[] ids = new String[Cell.KEYS];
         for (int i = 0; i < ids.length; i++) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** One figure: a read of each of {@link #KEYS} entries in turn, timed in several rounds. For one thread. */
+/** Measures one figure: reads each of {@link #KEYS} entries in turn, over several rounds. Not thread-safe. */
 final class Cell {
     static final int KEYS = 256;
 
@@ -25,7 +25,7 @@ final class Cell {
         this.read = read;
     }
 
-    /** Reads for about so many nanoseconds, and returns the mean time of a read. */
+    /** Reads for about {@code nanos} and returns the mean time per read. */
     double run(long nanos) {
         long began = System.nanoTime();
         long reads = 0;
@@ -35,7 +35,7 @@ final class Cell {
             for (int i = 0; i < KEYS; i++) {
                 last = read.apply(i);
                 if (last == null) {
-                    throw new IllegalStateException("a miss: " + row + ", " + column);
+                    throw new IllegalStateException("unexpected miss: " + row + ", " + column);
                 }
             }
             results[(int) (reads / KEYS % KEYS)] = last;
@@ -49,7 +49,7 @@ final class Cell {
         rounds.add(run(nanos));
     }
 
-    /** The median of the rounds. */
+    /** Returns the median over the rounds. */
     Figure figure() {
         return new Figure(row, column, rounds.stream().sorted().toList().get(rounds.size() / 2), Unit.NANOSECONDS);
     }

@@ -22,7 +22,10 @@ import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.configuration.MutableConfiguration;
 
-/** Measures hits on a member of three and on a client, beside others. All run in this JVM, and take turns round after round. */
+/**
+ * Measures hits on a member of a three-member cluster, on a client, and on other caches. All run in this JVM and
+ * alternate in each round.
+ */
 public final class ObjectHits {
     private static final int WARM_UP_ROUNDS = 4;
     private static final int ROUNDS = 9;
@@ -31,7 +34,7 @@ public final class ObjectHits {
 
     private ObjectHits() {}
 
-    /** Argument: the folder for the results. */
+    /** Takes the output directory. */
     public static void main(String[] arguments) {
         if (arguments.length != 1) {
             System.err.println(COMMAND + " takes no options; it runs for two minutes");
@@ -44,7 +47,7 @@ public final class ObjectHits {
             e.printStackTrace(System.err);
             System.exit(1);
         }
-        System.exit(0); // the peers have threads that would go on
+        System.exit(0); // the peers' threads would keep the JVM alive
     }
 
     private static void run(Path results) throws IOException {

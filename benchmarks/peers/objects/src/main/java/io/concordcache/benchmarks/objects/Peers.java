@@ -18,11 +18,14 @@ import javax.cache.Caching;
 import org.jspecify.annotations.Nullable;
 import org.objenesis.strategy.StdInstantiatorStrategy;
 
-/** What Concord's hits are compared with. */
+/** Creates the baselines for Concord's hits. */
 final class Peers {
     private Peers() {}
 
-    /** A client of one member, with a near cache for each cache whose name begins with the name of an in-memory format. */
+    /**
+     * Starts one member and returns a client of it. Caches whose names start with an in-memory format get a near cache
+     * of that format.
+     */
     static CacheManager hazelcastClient(int port) {
         Config config = new Config()
                 .setProperty("hazelcast.logging.type", "none")
@@ -52,7 +55,10 @@ final class Peers {
                 .getCacheManager();
     }
 
-    /** Reads values from bytes, without any cache; with registered classes, and without references unless the shape has cycles. */
+    /**
+     * Returns a function that only deserializes values. Classes are registered, and reference tracking is off unless
+     * the shape has cycles.
+     */
     static IntFunction<@Nullable Object> kryo(Shape shape) {
         Kryo kryo = new Kryo();
         kryo.setReferences(shape == Shape.GRAPH);

@@ -19,9 +19,9 @@ import org.springframework.security.core.context.SecurityContextImpl;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetails;
 
-/** The keys and values of one row, by number. */
+/** Generates the keys and values for one table row. */
 @SuppressWarnings({"serial", "ImmutableEnumChecker"
-}) // as applications write their classes; the functions have no state
+}) // the classes imitate application code; the functions are stateless
 enum Shape {
     STRING("`Integer` key, `String` value", i -> i, Shape::text),
     SIMPLE_KEY("Spring's `SimpleKey` of a text and a number", i -> new SimpleKey("eu", 7L + i), Shape::text),
@@ -64,7 +64,7 @@ enum Shape {
         this.value = value;
     }
 
-    /** Whether the row is about its value, and not about its key. */
+    /** Returns whether the row measures its value type rather than its key type. */
     boolean isOfValue() {
         return this != SIMPLE_KEY && this != KEY_CLASS;
     }
@@ -180,7 +180,7 @@ enum Shape {
         String name = "";
 
         @Override
-        @SuppressWarnings("EqualsGetClass") // as entities have it
+        @SuppressWarnings("EqualsGetClass") // typical of entities
         public boolean equals(@Nullable Object other) {
             return other != null && other.getClass() == getClass() && id == ((Entity) other).id;
         }

@@ -1,4 +1,4 @@
-/** Hits with the keys and values that applications cache; {@code benchmarks/run --objects} measures them. */
+/** Measures hits with realistic keys and values; run with {@code benchmarks/run --objects}. */
 @NullMarked
 package io.concordcache.benchmarks.objects;
 

@@ -20,7 +20,7 @@ import org.redisson.config.Config;
 
 /** Redisson: a client of one redis-server, which the first member starts. */
 public final class RedissonSubject implements Subject {
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
     private @Nullable Process server;
     private @Nullable RedissonClient client;
@@ -52,10 +52,10 @@ public final class RedissonSubject implements Subject {
     }
 
     private static void awaitServer(int port) {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (!isListening(port)) {
             if (System.nanoTime() > deadline) {
-                throw new IllegalStateException("redis-server does not start");
+                throw new IllegalStateException("timed out waiting for redis-server to start");
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }

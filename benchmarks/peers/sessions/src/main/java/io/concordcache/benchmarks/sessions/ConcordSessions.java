@@ -14,7 +14,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.web.servlet.context.AnnotationConfigServletWebApplicationContext;
 import org.springframework.session.hazelcast.HazelcastIndexedSessionRepository;
 
-/** The repository that the starter makes. */
+/** The session repository that Concord's starter creates. */
 public final class ConcordSessions implements Subject {
     private final ConcordSubject member = new ConcordSubject();
     private @Nullable Entries sessions;
@@ -22,7 +22,7 @@ public final class ConcordSessions implements Subject {
     @Override
     public void start(Seat seat) {
         member.start(seat);
-        // That of Hazelcast would come first.
+        // Hide Hazelcast's repository, which would take precedence.
         Thread.currentThread().setContextClassLoader(new FilteredClassLoader(HazelcastIndexedSessionRepository.class));
         AnnotationConfigServletWebApplicationContext context = new AnnotationConfigServletWebApplicationContext();
         context.registerBean(ConcordCacheManager.class, () -> member.manager().unwrap(ConcordCacheManager.class));

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.session.MapSessionRepository;
 
-/** Spring Session's own repository, for one JVM. */
+/** Spring Session's single-JVM {@code MapSessionRepository}. */
 public final class MapSessions implements Subject {
     private @Nullable Entries sessions;
 

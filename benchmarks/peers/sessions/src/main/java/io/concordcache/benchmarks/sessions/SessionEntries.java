@@ -9,14 +9,17 @@ import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.SessionRepository;
 
-/** Sessions as entries: a key is an id, a value an attribute. {@link #putAll} makes them, on one thread. */
+/**
+ * Presents sessions as entries: the key is the session id and the value an attribute. {@link #putAll} creates the
+ * sessions and is not thread-safe.
+ */
 final class SessionEntries<S extends Session> implements Entries {
     private static final String ATTRIBUTE = "cart";
 
     private final SessionRepository<S> repository;
     private String nextId = "";
 
-    /** @param naming tells the repository how to name new sessions */
+    /** @param naming sets the repository's session id generator */
     SessionEntries(SessionRepository<S> repository, Consumer<SessionIdGenerator> naming) {
         this.repository = repository;
         naming.accept(() -> nextId);
@@ -35,7 +38,7 @@ final class SessionEntries<S extends Session> implements Entries {
     public void put(String key, Object value) {
         S session = find(key);
         session.setAttribute(ATTRIBUTE, value);
-        session.setAttribute("changed", System.nanoTime()); // the value may be the one before, which need not be saved
+        session.setAttribute("changed", System.nanoTime()); // forces a save even if the value is unchanged
         repository.save(session);
     }
 

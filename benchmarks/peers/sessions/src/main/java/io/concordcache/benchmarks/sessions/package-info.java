@@ -1,4 +1,4 @@
-/** Repositories of Spring Session as systems under test. */
+/** Spring Session repositories as systems under test. */
 @NullMarked
 package io.concordcache.benchmarks.sessions;
 
