@@ -87,7 +87,7 @@ final class Clients {
     enum Row {
         READ_AGAIN("get of a key that was read before, 1 thread", Work.GET, FEW_KEYS, 1),
         FIRST_READ("get of a key that was not read before, 1 thread", Work.GET_NEXT, KEYS, 1),
-        FIRST_READS("the same, 64 threads", Work.GET_NEXT, KEYS, 64),
+        FIRST_READS("get of a key that was not read before, 64 threads", Work.GET_NEXT, KEYS, 64),
         PUT("put of a key that no client holds, 1 thread", Work.PUT_UNREAD, KEYS, 1);
 
         private final String title;

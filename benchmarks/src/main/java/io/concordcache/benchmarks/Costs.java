@@ -54,10 +54,10 @@ final class Costs {
         Usage used = cluster.usage().since(before);
         String row = cluster.candidate().title() + ", " + cluster.members() + " members";
         return List.of(
-                new Figure(row, "threads woken", used.wakeUps() / puts, Unit.NUMBER),
-                new Figure(row, "reads and writes", used.calls() / puts, Unit.NUMBER),
+                new Figure(row, "thread wake-ups", used.wakeUps() / puts, Unit.NUMBER),
+                new Figure(row, "I/O system calls", used.calls() / puts, Unit.NUMBER),
                 new Figure(row, "sent", used.bytes() / puts, Unit.BYTES),
-                new Figure(row, "time of processors", used.nanos() / puts, Unit.NANOSECONDS),
+                new Figure(row, "CPU time", used.nanos() / puts, Unit.NANOSECONDS),
                 new Figure(row, "median", done.latencies().getValueAtPercentile(50), Unit.NANOSECONDS));
     }
 }

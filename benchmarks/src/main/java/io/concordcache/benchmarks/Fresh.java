@@ -96,7 +96,7 @@ final class Fresh {
                         Done done = isPut ? result.puts() : result.gets();
                         figures.add(new Figure(
                                 row,
-                                system.title() + (percent == 50 ? ", median" : ", " + percent + " %"),
+                                system.title() + (percent == 50 ? ", median" : ", p" + percent),
                                 done.latencies().getValueAtPercentile(percent),
                                 Unit.NANOSECONDS));
                     });

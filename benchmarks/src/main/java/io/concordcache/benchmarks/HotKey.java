@@ -76,13 +76,13 @@ final class HotKey {
         sums.forEach((title, sum) -> {
             figures.add(new Figure(row, title, sum.perSecond(), Unit.PER_SECOND));
             figures.add(new Figure(row, title + ", median", sum.at(50), Unit.NANOSECONDS));
-            figures.add(new Figure(row, title + ", 99 %", sum.at(99), Unit.NANOSECONDS));
+            figures.add(new Figure(row, title + ", p99", sum.at(99), Unit.NANOSECONDS));
         });
         return figures;
     }
 
     private static String said(Done done) {
-        return "%s, median %s, 99 %% %s"
+        return "%s, median %s, p99 %s"
                 .formatted(Figures.rate(done.perSecond()), Figures.time(done.at(50)), Figures.time(done.at(99)));
     }
 }

@@ -47,7 +47,7 @@ final class JmhResults {
         List<Figure> figures = new ArrayList<>();
         results.add(figures, "`get`", "Concord", "OneJvm.get CONCORD STRING");
         results.add(figures, "`get`", "Caffeine by reference", "OneJvm.get CAFFEINE_REFERENCE STRING");
-        String more = "annotated method that hits, more than `get`";
+        String more = "annotated method hit, overhead over `get`";
         results.add(figures, more, "Concord", "AnnotatedHit.annotated CONCORD", "AnnotatedHit.get CONCORD");
         results.add(
                 figures,
@@ -62,7 +62,7 @@ final class JmhResults {
         for (int entities : new int[] {1, 100}) {
             results.add(
                     figures,
-                    "Hibernate: transaction that changes " + entities + ", more than without a cache",
+                    "Hibernate: cache overhead of a transaction with " + entities + (entities == 1 ? " update" : " updates"),
                     "Concord",
                     "Update.update:p0.50 MEMBER_1 " + entities,
                     "Update.update:p0.50 NONE " + entities);

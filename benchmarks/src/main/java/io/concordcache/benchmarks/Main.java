@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
             "  benchmarks/run --systems concord,hazelcast --members 3 --rounds 5",
             "  benchmarks/run --jmh -h        get and put in one JVM, by JMH and its options",
             "  benchmarks/run --objects       hits with the keys and values of applications, in one JVM",
-            "  benchmarks/run --page          all figures of docs/performance.md, an hour and a half",
+            "  benchmarks/run --page          all figures of docs/performance.md, about two hours",
             "  benchmarks/run --page puts     only these; --page -h lists them",
             "",
             "Exit codes: 0 all was measured, 1 something failed, 2 wrong usage."
@@ -82,7 +82,7 @@ final class Main implements Callable<Integer> {
     @Option(
             names = "--costs",
             description =
-                    "what a put costs all members of Concord and Hazelcast: threads woken, bytes, time of processors")
+                    "what a put costs all members of Concord and Hazelcast: thread wake-ups, bytes, CPU time")
     private boolean costs;
 
     @Option(

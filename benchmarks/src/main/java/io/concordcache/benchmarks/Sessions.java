@@ -65,8 +65,8 @@ final class Sessions {
         sums.forEach((row, sum) -> {
             figures.add(new Figure(row, "calls", sum.perSecond(), Unit.PER_SECOND));
             figures.add(new Figure(row, "median", sum.at(50), Unit.NANOSECONDS));
-            figures.add(new Figure(row, "99 %", sum.at(99), Unit.NANOSECONDS));
-            figures.add(new Figure(row, "99.9 %", sum.at(99.9), Unit.NANOSECONDS));
+            figures.add(new Figure(row, "p99", sum.at(99), Unit.NANOSECONDS));
+            figures.add(new Figure(row, "p99.9", sum.at(99.9), Unit.NANOSECONDS));
         });
         return figures;
     }

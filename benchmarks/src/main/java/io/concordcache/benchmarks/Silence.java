@@ -49,7 +49,7 @@ final class Silence {
     enum Event {
         KILLED("killed"),
         STOPPED("stopped"),
-        CUT_OFF("cut off");
+        CUT_OFF("partitioned");
 
         private final String title;
 
@@ -71,7 +71,7 @@ final class Silence {
             progress.accept("the longest put of the warm-up took " + Figures.time(longest));
             for (Event event : Event.values()) {
                 if (event == Event.CUT_OFF && !canBeAlone()) {
-                    progress.accept("no client is cut off: that needs root, and the programs unshare and ip");
+                    progress.accept("no client is partitioned: that needs root, and the programs unshare and ip");
                     continue;
                 }
                 String key = Load.key(1 + figures.size());

@@ -58,10 +58,9 @@ final class Stalls {
         Done done = cluster.run(Place.LEADER, task(threads, seconds));
         GcLog.Pauses pauses = cluster.pauses();
         var latencies = done.latencies();
-        String row = "%d %s, `%s`, %d %s"
+        String row = "%s, `%s`, %d %s"
                 .formatted(
-                        cluster.members(),
-                        cluster.members() == 1 ? "member" : "members",
+                        cluster.members() == 1 ? "single node" : cluster.members() + " members",
                         durability,
                         threads,
                         threads == 1 ? "thread" : "threads");
@@ -70,9 +69,9 @@ final class Stalls {
         return List.of(
                 new Figure(row, "puts", done.operations() / (done.nanos() / 1e9), Unit.PER_SECOND),
                 new Figure(row, "median", latencies.getValueAtPercentile(50), Unit.NANOSECONDS),
-                new Figure(row, "99.9 %", latencies.getValueAtPercentile(99.9), Unit.NANOSECONDS),
+                new Figure(row, "p99.9", latencies.getValueAtPercentile(99.9), Unit.NANOSECONDS),
                 new Figure(row, "longest", latencies.getMaxValue(), Unit.NANOSECONDS),
                 new Figure(row, "above " + LONG_MILLIS + " ms", many, Unit.NUMBER),
-                new Figure(row, "longest pause of a collector", pauses.longestMillis() * 1e6, Unit.NANOSECONDS));
+                new Figure(row, "longest GC pause", pauses.longestMillis() * 1e6, Unit.NANOSECONDS));
     }
 }

@@ -129,7 +129,7 @@ class PageTest {
                 Candidate.HAZELCAST, new Pace.Result(done(500), done(200))));
         assertThat(new Sheet("", "", "", Fresh.figures(List.of(part, part), 60, ", busy machine")).toMarkdown())
                 .isEqualTo("""
-                        |  | Concord, median | Hazelcast, median | Concord, 99 % | Hazelcast, 99 % |
+                        |  | Concord, median | Hazelcast, median | Concord, p99 | Hazelcast, p99 |
                         |---|---|---|---|---|
                         | put, 0 to 30 s, busy machine | 1.00 µs | 500 ns | 2.00 µs | 500 ns |
                         | put, 30 to 60 s, busy machine | 1.00 µs | 500 ns | 2.00 µs | 500 ns |
@@ -151,7 +151,7 @@ class PageTest {
                         |  | Concord | Hazelcast |
                         |---|---|---|
                         | get of a key that was read before, 1 thread | 300 ns | 80.0 µs |
-                        | the same, 64 threads | 60,000/s |  |
+                        | get of a key that was not read before, 64 threads | 60,000/s |  |
                         """);
     }
 
@@ -168,9 +168,9 @@ class PageTest {
                         """))
                 .containsExactly(
                         new Figure("`get`", "Concord", 63, Unit.NANOSECONDS),
-                        new Figure("annotated method that hits, more than `get`", "Concord", 450, Unit.NANOSECONDS),
+                        new Figure("annotated method hit, overhead over `get`", "Concord", 450, Unit.NANOSECONDS),
                         new Figure(
-                                "Hibernate: transaction that changes 1, more than without a cache",
+                                "Hibernate: cache overhead of a transaction with 1 update",
                                 "Concord",
                                 1_600_000,
                                 Unit.NANOSECONDS));

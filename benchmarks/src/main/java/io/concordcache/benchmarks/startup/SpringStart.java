@@ -58,8 +58,8 @@ final class SpringStart {
                 long[] more = IntStream.range(0, ROUNDS)
                         .mapToLong(round -> own[round] - nanos[0][round])
                         .toArray();
-                figures.add(figure(row, "more than without in the same round, median", more, ROUNDS / 2));
-                figures.add(figure(row, "in three of four rounds at most", more, 3 * ROUNDS / 4));
+                figures.add(figure(row, "added time, median", more, ROUNDS / 2));
+                figures.add(figure(row, "added time, p75", more, 3 * ROUNDS / 4));
             }
         }
         Sheet sheet = Sheet.now("benchmarks/startup --spring", figures);

@@ -47,14 +47,14 @@ final class StartUp {
         Files.deleteIfExists(archive);
         var unused = startUp.run(List.of("-XX:ArchiveClassesAtExit=" + archive));
         List<Way> ways = List.of(
-                new Way("as it comes", List.of()),
+                new Way("JVM defaults", List.of()),
                 new Way(
-                        "with an archive of its classes (`-XX:SharedArchiveFile`)",
+                        "with a CDS archive (`-XX:SharedArchiveFile`)",
                         List.of("-XX:SharedArchiveFile=" + archive)),
                 new Way(
-                        "the same, and the first compiler only (`-XX:TieredStopAtLevel=1`)",
+                        "with a CDS archive and C1 only (`-XX:TieredStopAtLevel=1`)",
                         List.of("-XX:SharedArchiveFile=" + archive, "-XX:TieredStopAtLevel=1")),
-                new Way("without any archive, not even the JDK's (`-Xshare:off`)", List.of("-Xshare:off")));
+                new Way("CDS disabled (`-Xshare:off`)", List.of("-Xshare:off")));
         for (int run = 0; run < RUNS; run++) {
             for (Way way : ways) { // in turns, so that a busy moment meets all
                 way.seconds.add(startUp.run(way.options));

@@ -92,11 +92,11 @@ public final class ObjectHits {
         for (Shape shape : Shape.values()) {
             cells.add(get(shape, "member", member, "member-"));
             cells.add(get(shape, "client", client, "client-"));
-            cells.add(get(shape, "Hazelcast near cache, copies", hazelcast, "BINARY-"));
-            cells.add(get(shape, "the same, shared objects", hazelcast, "OBJECT-"));
+            cells.add(get(shape, "Hazelcast near cache, by value", hazelcast, "BINARY-"));
+            cells.add(get(shape, "Hazelcast near cache, by reference", hazelcast, "OBJECT-"));
             cells.add(get(shape, "Ehcache by value", Peers.ehcache(), ""));
             if (shape.isOfValue() && shape != Shape.STRING && shape != Shape.SECURITY) {
-                cells.add(new Cell(shape, "Kryo's read alone", Peers.kryo(shape)));
+                cells.add(new Cell(shape, "Kryo deserialization only", Peers.kryo(shape)));
             }
         }
         return cells;

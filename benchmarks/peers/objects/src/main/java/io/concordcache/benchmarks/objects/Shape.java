@@ -24,10 +24,10 @@ import org.springframework.security.core.userdetails.UserDetails;
 }) // as applications write their classes; the functions have no state
 enum Shape {
     STRING("`Integer` key, `String` value", i -> i, Shape::text),
-    SIMPLE_KEY("Spring's `SimpleKey` of a text and a number", i -> new SimpleKey("eu", 7L + i), Shape::text),
+    SIMPLE_KEY("Spring's `SimpleKey` of a string and a number", i -> new SimpleKey("eu", 7L + i), Shape::text),
     KEY_CLASS("`Serializable` key of two fields", i -> new OrderId("eu", 7L + i), Shape::text),
     RECORD("order as records, ten lines", i -> i, Shape::orderRecord),
-    BEAN("the same as beans", i -> i, OrderBean::new),
+    BEAN("order as beans, ten lines", i -> i, OrderBean::new),
     PAGE("page of 50 DTOs", i -> i, Shape::page),
     MAP("`HashMap` of 20 settings", i -> i, Shape::settings),
     GRAPH("10 posts and 6 tags, many to many", i -> i, Shape::posts),
