@@ -30,7 +30,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.MapPropertySource;
 
-/** No cached read fails or is stale while all servers are away. Prints the figures of docs/faults.md, and bounds them loosely. */
+/** No cached read fails or is stale while all servers are away. Prints and loosely bounds figures of docs/performance.md. */
 @Tag("slow")
 @Tag("long")
 @Timeout(900)
