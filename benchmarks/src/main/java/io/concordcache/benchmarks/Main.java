@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             "  benchmarks/run --systems concord,hazelcast --members 3 --rounds 5",
             "  benchmarks/run --jmh -h        get and put in one JVM, with JMH and its options",
             "  benchmarks/run --objects       hits with realistic keys and values, in one JVM",
-            "  benchmarks/run --page          all figures of docs/performance.md, an hour and a half",
+            "  benchmarks/run --page          all figures of docs/performance.md, about two hours",
             "  benchmarks/run --page puts     only these; --page -h lists them",
             "",
             "Exit codes: 0 success, 1 a measurement failed, 2 usage error."

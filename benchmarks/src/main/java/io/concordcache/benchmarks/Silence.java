@@ -49,7 +49,7 @@ final class Silence {
     enum Event {
         KILLED("killed"),
         STOPPED("stopped"),
-        CUT_OFF("cut off");
+        CUT_OFF("partitioned");
 
         private final String title;
 
