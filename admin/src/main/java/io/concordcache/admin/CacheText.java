@@ -12,7 +12,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Parses and formats cache definitions for the command line and the HTTP API. */
+/**
+ * Parses and formats cache definitions for the command line and the HTTP API.
+ *
+ * @deprecated Internal to Concord; not for use by applications.
+ */
+@Deprecated(since = "0.3.0")
 public final class CacheText {
     private CacheText() {}
 

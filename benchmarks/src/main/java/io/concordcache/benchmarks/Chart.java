@@ -30,7 +30,7 @@ record Chart(String title, String xTitle, List<Tick> ticks, DoubleFunction<Strin
     record Line(Candidate candidate, String name, boolean isDashed, List<Point> points) {}
 
     /** Returns whether any line has at least two points. */
-    boolean isWorthIt() {
+    boolean hasData() {
         return lines.stream().anyMatch(line -> line.points().size() > 1);
     }
 

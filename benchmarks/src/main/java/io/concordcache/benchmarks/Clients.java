@@ -2,8 +2,8 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.Sheet.Figure;
 import io.concordcache.benchmarks.Sheet.Unit;
-import io.concordcache.benchmarks.member.Again;
-import io.concordcache.benchmarks.member.Done;
+import io.concordcache.benchmarks.member.RepeatedPut;
+import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.Load;
 import io.concordcache.benchmarks.member.Task;
 import io.concordcache.benchmarks.member.ValueType;
@@ -111,7 +111,7 @@ final class Clients {
         }
 
         /** Returns the throughput for several threads, or the median latency for one. */
-        private double value(Done done) {
+        private double value(TaskResult done) {
             return threads > 1
                     ? done.operations() * 1e9 / done.nanos()
                     : done.latencies().getValueAtPercentile(50) / (double) done.batch();
@@ -138,7 +138,7 @@ final class Clients {
     }
 
     List<Figure> run() throws FailedException, InterruptedException, IOException {
-        List<Figure> ofSilence = new Silence(launcher, progress).run(Kind.CONCORD.title);
+        List<Figure> ofSilence = new UnresponsiveClientBenchmark(launcher, progress).run(Kind.CONCORD.title);
         List<Figure> figures = new ArrayList<>();
         Map<Candidate, Cluster> clusters = new EnumMap<>(Candidate.class);
         try {
@@ -199,7 +199,7 @@ final class Clients {
                         Row.PUT.task(MANY, share / 8),
                         Row.FIRST_READS.task(MANY, share / 8),
                         Row.PUT.task(share * 3 / 4))) {
-                    Done unused = run(client, task);
+                    TaskResult unused = run(client, task);
                 }
             }
         };
@@ -224,7 +224,7 @@ final class Clients {
                         continue;
                     }
                     if (row == Row.READ_AGAIN && kind.hasCopies()) {
-                        Done unused = run(client, row.task(READ_AGAIN_SECONDS));
+                        TaskResult unused = run(client, row.task(READ_AGAIN_SECONDS));
                     }
                     double value = row.value(run(client, row.task(seconds)));
                     said.add(kind.title + " " + (row.threads > 1 ? Figures.rate(value) : Figures.time(value)));
@@ -238,8 +238,8 @@ final class Clients {
         return all;
     }
 
-    private static Done run(Node client, Task task) throws FailedException, InterruptedException {
-        return Done.of(client.ask("run " + task.toLine(), TIMEOUT));
+    private static TaskResult run(Node client, Task task) throws FailedException, InterruptedException {
+        return TaskResult.of(client.ask("run " + task.toLine(), TIMEOUT));
     }
 
     /** Returns the medians over the rounds. */
@@ -293,10 +293,10 @@ final class Clients {
                 String key = Load.key(KEYS - 1 - turn % Work.UNREAD);
                 String read = held == Held.BY_NOBODY ? Load.key(turn % FEW_KEYS) : key;
                 crowd.ask("hold " + held.readers + " " + read, TIMEOUT);
-                String put = "put " + new Again(key, Step.VALUE_BYTES, 0).toLine();
+                String put = "put " + new RepeatedPut(key, Step.VALUE_BYTES, 0).toLine();
                 latencies
                         .computeIfAbsent(held, any -> new Histogram(3))
-                        .add(Done.of(writer.ask(put, TIMEOUT)).latencies());
+                        .add(TaskResult.of(writer.ask(put, TIMEOUT)).latencies());
             }
         }
         return latencies;

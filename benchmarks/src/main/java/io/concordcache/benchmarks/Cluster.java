@@ -1,6 +1,6 @@
 package io.concordcache.benchmarks;
 
-import io.concordcache.benchmarks.member.Done;
+import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.GcLog;
 import io.concordcache.benchmarks.member.Seat;
 import io.concordcache.benchmarks.member.Subject.Role;
@@ -121,7 +121,7 @@ final class Cluster implements AutoCloseable {
     /** Waits until all members serve. */
     void await() throws FailedException, InterruptedException {
         for (Node node : nodes) {
-            node.answer(START);
+            node.awaitResponse(START);
         }
     }
 
@@ -134,7 +134,7 @@ final class Cluster implements AutoCloseable {
 
     /** Waits until a restarted member serves. */
     void awaitMember(int number) throws FailedException, InterruptedException {
-        nodes.get(number).answer(START);
+        nodes.get(number).awaitResponse(START);
     }
 
     /** Starts another member and waits until it serves. */
@@ -142,7 +142,7 @@ final class Cluster implements AutoCloseable {
         try {
             Node started = launch("member " + members(), members(), member);
             nodes.add(started);
-            started.answer(START);
+            started.awaitResponse(START);
             openAll(started);
         } catch (IOException e) {
             throw new FailedException(
@@ -169,7 +169,7 @@ final class Cluster implements AutoCloseable {
         try {
             Node started = launch("client", members(), launcher.client(candidate));
             client = started;
-            started.answer(START);
+            started.awaitResponse(START);
             for (ValueType type : ValueType.values()) {
                 open(started, type);
             }
@@ -184,7 +184,7 @@ final class Cluster implements AutoCloseable {
         try {
             Node started = launch(name, members(), launch);
             moreClients.add(started);
-            started.answer(START);
+            started.awaitResponse(START);
             open(started, ValueType.STRING);
             return started;
         } catch (IOException e) {
@@ -228,24 +228,24 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Runs the task at the given place; {@link Place#ALL} runs it on all members concurrently. */
-    Done run(Place place, Task task) throws FailedException, InterruptedException {
+    TaskResult run(Place place, Task task) throws FailedException, InterruptedException {
         fill(task.type(), task.valueBytes(), task.keys());
         List<Node> chosen = place == Place.ALL ? nodes : List.of(node(place));
         for (Node node : chosen) {
-            node.tell("run " + task.toLine());
+            node.send("run " + task.toLine());
         }
         Histogram latencies = new Histogram(3);
         long operations = 0;
         long nanos = 0;
         int batch = 1;
         for (Node node : chosen) {
-            Done done = Done.of(node.answer(SHORT.plusMillis(task.millis())));
+            TaskResult done = TaskResult.of(node.awaitResponse(SHORT.plusMillis(task.millis())));
             latencies.add(done.latencies());
             operations += done.operations();
             nanos = Math.max(nanos, done.nanos());
             batch = done.batch();
         }
-        return new Done(operations, nanos, batch, latencies);
+        return new TaskResult(operations, nanos, batch, latencies);
     }
 
     /** Sends the command to one member at a time and returns the responses. */
@@ -259,10 +259,10 @@ final class Cluster implements AutoCloseable {
 
     /** Runs a command that takes about {@code time} on all members concurrently and returns the responses. */
     List<String> askAll(String command, Duration time) throws FailedException, InterruptedException {
-        nodes.forEach(node -> node.tell(command));
+        nodes.forEach(node -> node.send(command));
         List<String> answers = new ArrayList<>();
         for (Node node : nodes) {
-            answers.add(node.answer(SHORT.plus(time)));
+            answers.add(node.awaitResponse(SHORT.plus(time)));
         }
         return answers;
     }

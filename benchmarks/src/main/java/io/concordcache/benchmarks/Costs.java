@@ -2,7 +2,7 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.Sheet.Figure;
 import io.concordcache.benchmarks.Sheet.Unit;
-import io.concordcache.benchmarks.member.Done;
+import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.Task;
 import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.Work;
@@ -49,7 +49,7 @@ final class Costs {
         progress.accept("warm after %.0f s".formatted(warmUp));
         Task put = one.task(seconds);
         Usage before = cluster.usage();
-        Done done = cluster.run(place, put);
+        TaskResult done = cluster.run(place, put);
         double puts = done.operations();
         Usage used = cluster.usage().since(before);
         String row = cluster.candidate().title() + ", " + cluster.members() + " members";

@@ -2,7 +2,7 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.Results.Heap;
 import io.concordcache.benchmarks.Results.Pauses;
-import io.concordcache.benchmarks.member.Done;
+import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.GcLog;
 import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.Work;
@@ -76,10 +76,10 @@ final class Driver implements AutoCloseable {
         List<Integer> sizes =
                 options.members().stream().filter(members -> members > 1).toList();
         if (!sizes.isEmpty()) {
-            side(sizes.contains(3) ? 3 : sizes.get(0));
+            measureSideBySide(sizes.contains(3) ? 3 : sizes.get(0));
         }
         if (options.members().contains(1)) {
-            alone();
+            measureSingleNodes();
         }
         if (sizes.size() > 1) {
             growth(sizes);
@@ -98,7 +98,7 @@ final class Driver implements AutoCloseable {
     }
 
     /** Measures all systems side by side. */
-    private void side(int members) throws InterruptedException {
+    private void measureSideBySide(int members) throws InterruptedException {
         say("starting clusters of " + members);
         options.candidates().stream()
                 .filter(candidate -> !candidate.isForHeapOnly())
@@ -135,7 +135,7 @@ final class Driver implements AutoCloseable {
         }
     }
 
-    private void alone() throws InterruptedException {
+    private void measureSingleNodes() throws InterruptedException {
         say("starting single nodes");
         for (Candidate candidate : options.candidates()) {
             if (!candidate.isLocal() && (options.isFull() || candidate == Candidate.CONCORD)) {
@@ -265,7 +265,7 @@ final class Driver implements AutoCloseable {
                     cluster.run(place, step.withThreads(FULL_LOAD).task(2 * options.seconds()));
                 }
                 cluster.pauses();
-                Done done = cluster.run(place, step.task(options.seconds()));
+                TaskResult done = cluster.run(place, step.task(options.seconds()));
                 Series series = new Series(
                         candidate,
                         step.work(),

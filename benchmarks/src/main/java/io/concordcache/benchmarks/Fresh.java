@@ -2,7 +2,7 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.Sheet.Figure;
 import io.concordcache.benchmarks.Sheet.Unit;
-import io.concordcache.benchmarks.member.Done;
+import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.Pace;
 import java.io.IOException;
 import java.time.Duration;
@@ -66,10 +66,10 @@ final class Fresh {
             Pace pace = new Pace(Step.VALUE_BYTES, PER_SECOND, (long) (seconds * 1000 / PARTS));
             List<Map<Candidate, Pace.Result>> parts = new ArrayList<>();
             for (int part = 0; part < PARTS; part++) {
-                clients.forEach(client -> client.tell("pace " + pace.toLine()));
+                clients.forEach(client -> client.send("pace " + pace.toLine()));
                 Map<Candidate, Pace.Result> results = new EnumMap<>(Candidate.class);
                 for (int i = 0; i < clients.size(); i++) {
-                    String line = clients.get(i).answer(TIMEOUT.plusMillis(pace.millis()));
+                    String line = clients.get(i).awaitResponse(TIMEOUT.plusMillis(pace.millis()));
                     results.put(systems.get(i), Pace.Result.of(line));
                 }
                 parts.add(results);
@@ -93,7 +93,7 @@ final class Fresh {
                                 where);
                 for (int percent : new int[] {50, 99}) {
                     parts.get(part).forEach((system, result) -> {
-                        Done done = isPut ? result.puts() : result.gets();
+                        TaskResult done = isPut ? result.puts() : result.gets();
                         figures.add(new Figure(
                                 row,
                                 system.title() + (percent == 50 ? ", median" : ", p" + percent),

@@ -2,7 +2,7 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.Sheet.Figure;
 import io.concordcache.benchmarks.Sheet.Unit;
-import io.concordcache.benchmarks.member.Done;
+import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.Work;
 import java.util.ArrayList;
@@ -64,11 +64,11 @@ final class HotKey {
     private List<Figure> measure(List<Cluster> clusters, Step step) throws FailedException, InterruptedException {
         String row = step.threads() + (step.threads() == 1 ? " thread" : " threads") + " on each member"
                 + (step.work() == Work.TAKE ? "" : ", `Optimizations.batching()`");
-        Map<String, Done> sums = new LinkedHashMap<>();
+        Map<String, TaskResult> sums = new LinkedHashMap<>();
         for (int round = 1; round <= ROUNDS; round++) {
             for (Cluster cluster : clusters) {
-                Done done = cluster.run(Place.ALL, step.task(seconds));
-                sums.merge(cluster.candidate().title(), done, Done::then);
+                TaskResult done = cluster.run(Place.ALL, step.task(seconds));
+                sums.merge(cluster.candidate().title(), done, TaskResult::then);
                 progress.accept("%s, %s: %s".formatted(cluster.candidate().title(), row, said(done)));
             }
         }
@@ -81,7 +81,7 @@ final class HotKey {
         return figures;
     }
 
-    private static String said(Done done) {
+    private static String said(TaskResult done) {
         return "%s, median %s, p99 %s"
                 .formatted(Figures.rate(done.perSecond()), Figures.time(done.at(50)), Figures.time(done.at(99)));
     }

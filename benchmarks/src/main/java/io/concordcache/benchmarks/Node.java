@@ -95,12 +95,12 @@ final class Node implements AutoCloseable {
         return process.pid();
     }
 
-    void tell(String command) {
+    void send(String command) {
         to.println(command);
     }
 
     /** Waits for the next response and returns it without the "ok" prefix. */
-    String answer(Duration timeout) throws FailedException, InterruptedException {
+    String awaitResponse(Duration timeout) throws FailedException, InterruptedException {
         String line = answers.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
         if (line == null) {
             throw new FailedException(name + " did not answer within " + timeout.toSeconds() + " s");
@@ -112,8 +112,8 @@ final class Node implements AutoCloseable {
     }
 
     String ask(String command, Duration timeout) throws FailedException, InterruptedException {
-        tell(command);
-        return answer(timeout);
+        send(command);
+        return awaitResponse(timeout);
     }
 
     private String lastError() {

@@ -137,7 +137,7 @@ final class Report {
                     Series::valueBytes,
                     Report::log2));
         }
-        List<Chart> shown = charts.stream().filter(Chart::isWorthIt).toList();
+        List<Chart> shown = charts.stream().filter(Chart::hasData).toList();
         if (!shown.isEmpty()) {
             blocks.add(new Charts(shown));
         }

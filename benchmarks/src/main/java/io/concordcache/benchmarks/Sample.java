@@ -1,6 +1,6 @@
 package io.concordcache.benchmarks;
 
-import io.concordcache.benchmarks.member.Done;
+import io.concordcache.benchmarks.member.TaskResult;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -25,7 +25,7 @@ record Sample(
         int batch,
         String histogram) {
 
-    static Sample of(Series series, int round, Done done) {
+    static Sample of(Series series, int round, TaskResult done) {
         Histogram latencies = done.latencies();
         double batch = done.batch();
         return new Sample(
@@ -42,6 +42,6 @@ record Sample(
     }
 
     Histogram latencies() {
-        return Done.decode(histogram);
+        return TaskResult.decode(histogram);
     }
 }

@@ -2,7 +2,7 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.Sheet.Figure;
 import io.concordcache.benchmarks.Sheet.Unit;
-import io.concordcache.benchmarks.member.Done;
+import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.Work;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ final class Scale {
     private double median(Cluster cluster, Place place, Step step) throws FailedException, InterruptedException {
         List<Double> medians = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
-            Done done = cluster.run(place, step.task(seconds));
+            TaskResult done = cluster.run(place, step.task(seconds));
             medians.add(done.latencies().getValueAtPercentile(50) / (double) done.batch());
         }
         medians.sort(null);

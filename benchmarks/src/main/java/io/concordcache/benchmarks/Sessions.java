@@ -2,7 +2,7 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.Sheet.Figure;
 import io.concordcache.benchmarks.Sheet.Unit;
-import io.concordcache.benchmarks.member.Done;
+import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.Work;
 import java.util.ArrayList;
@@ -53,14 +53,14 @@ final class Sessions {
 
     private List<Figure> measure(String what, Step step, List<Cluster> clusters)
             throws FailedException, InterruptedException {
-        Map<String, Done> sums = new LinkedHashMap<>();
+        Map<String, TaskResult> sums = new LinkedHashMap<>();
         for (int round = 1; round <= ROUNDS; round++) {
             progress.accept("%s: round %d of %d".formatted(what, round, ROUNDS));
             for (Cluster cluster : clusters) {
                 for (Place place : step.places(cluster.candidate())) {
                     String row =
                             what + ": " + cluster.candidate().title() + (place.isOneOfSeveral() ? ", " + place : "");
-                    sums.merge(row, cluster.run(place, step.task(seconds)), Done::then);
+                    sums.merge(row, cluster.run(place, step.task(seconds)), TaskResult::then);
                 }
             }
         }

@@ -2,7 +2,7 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.Sheet.Figure;
 import io.concordcache.benchmarks.Sheet.Unit;
-import io.concordcache.benchmarks.member.Done;
+import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.RaftStatus;
 import io.concordcache.benchmarks.member.Task;
 import io.concordcache.benchmarks.member.ValueType;
@@ -222,16 +222,16 @@ final class Size {
 
         /** @param window as a multiple of {@link Options#seconds} */
         void put(int window) throws FailedException, InterruptedException {
-            Done done = putFor(window * millis());
+            TaskResult done = putFor(window * millis());
             add("puts", done.perSecond(), Unit.PER_SECOND);
             add("puts, p99.9", done.at(99.9), Unit.NANOSECONDS);
             endPhase("puts");
         }
 
-        private Done putFor(long millis) throws FailedException, InterruptedException {
+        private TaskResult putFor(long millis) throws FailedException, InterruptedException {
             Task task =
                     new Task(Work.PUT, ValueType.BYTES, valueBytes, Math.min(entries, MAX_PUT_KEYS), THREADS, millis);
-            Done done = Done.of(client().ask("run " + task.toLine(), TIMEOUT));
+            TaskResult done = TaskResult.of(client().ask("run " + task.toLine(), TIMEOUT));
             writtenBytes += done.operations() * (KEY_BYTES + valueBytes);
             return done;
         }

@@ -2,7 +2,7 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.Sheet.Figure;
 import io.concordcache.benchmarks.Sheet.Unit;
-import io.concordcache.benchmarks.member.Done;
+import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.GcLog;
 import io.concordcache.benchmarks.member.Task;
 import io.concordcache.benchmarks.member.ValueType;
@@ -53,9 +53,9 @@ final class Stalls {
 
     private List<Figure> measure(Cluster cluster, String durability, int threads)
             throws FailedException, InterruptedException {
-        Done unused = cluster.run(Place.LEADER, task(threads, Math.min(seconds, WARM_UP_SECONDS)));
+        TaskResult unused = cluster.run(Place.LEADER, task(threads, Math.min(seconds, WARM_UP_SECONDS)));
         cluster.pauses(); // discard earlier pauses
-        Done done = cluster.run(Place.LEADER, task(threads, seconds));
+        TaskResult done = cluster.run(Place.LEADER, task(threads, seconds));
         GcLog.Pauses pauses = cluster.pauses();
         var latencies = done.latencies();
         String row = "%s, `%s`, %d %s"

@@ -59,23 +59,23 @@ final class Targets {
                     get,
                     Sample::mean,
                     only(Candidate.CAFFEINE_REFERENCE),
-                    Want.atMost(5));
-            time("get hit, immutable value" + on, get, Sample::mean, only(Candidate.HAZELCAST), Want.faster(1000));
-            time("get hit, mutable value" + on, list, Sample::mean, only(Candidate.CAFFEINE), Want.atMost(0.5));
+                    RatioBound.atMost(5));
+            time("get hit, immutable value" + on, get, Sample::mean, only(Candidate.HAZELCAST), RatioBound.faster(1000));
+            time("get hit, mutable value" + on, list, Sample::mean, only(Candidate.CAFFEINE), RatioBound.atMost(0.5));
         }
         Series mixed = ours(Work.MIXED, ValueType.STRING, Place.ALL, 2);
-        rate("99 % gets, 2 threads on each member", mixed, PEERS, Want.atLeast(5));
-        rate("the same, against peers whose gets see the latest put", mixed, PEERS_OF_LATEST, Want.atLeast(5));
+        rate("99 % gets, 2 threads on each member", mixed, PEERS, RatioBound.atLeast(5));
+        rate("the same, against peers whose gets see the latest put", mixed, PEERS_OF_LATEST, RatioBound.atLeast(5));
         for (Place place : List.of(Place.LEADER, Place.FOLLOWER)) {
             String on = ", on the " + place;
             Series put = ours(Work.PUT, ValueType.STRING, place, 1);
-            time("put, p50" + on, put, Sample::p50, only(Candidate.HAZELCAST), Want.atMost(2.5));
-            rate("put, 64 threads" + on, ours(Work.PUT, ValueType.STRING, place, 64), PEERS, Want.atLeast(1));
+            time("put, p50" + on, put, Sample::p50, only(Candidate.HAZELCAST), RatioBound.atMost(2.5));
+            rate("put, 64 threads" + on, ours(Work.PUT, ValueType.STRING, place, 64), PEERS, RatioBound.atLeast(1));
             rate(
                     "putAll of 1,000, entries" + on,
                     ours(Work.PUT_ALL, ValueType.STRING, place, 1),
                     PEERS,
-                    Want.atLeast(1.5));
+                    RatioBound.atLeast(1.5));
         }
         alone();
         growth();
@@ -92,17 +92,17 @@ final class Targets {
     }
 
     /** A bound on a ratio, with its display text. */
-    private record Want(String text, boolean isInverted, double least, double most) {
-        static Want atMost(double bound) {
-            return new Want("≤ " + bound(bound) + "×", false, 0, bound);
+    private record RatioBound(String text, boolean isInverted, double least, double most) {
+        static RatioBound atMost(double bound) {
+            return new RatioBound("≤ " + bound(bound) + "×", false, 0, bound);
         }
 
-        static Want atLeast(double bound) {
-            return new Want("≥ " + bound(bound) + "×", false, bound, Double.MAX_VALUE);
+        static RatioBound atLeast(double bound) {
+            return new RatioBound("≥ " + bound(bound) + "×", false, bound, Double.MAX_VALUE);
         }
 
-        static Want faster(double bound) {
-            return new Want("≥ " + bound(bound) + "× faster", true, bound, Double.MAX_VALUE);
+        static RatioBound faster(double bound) {
+            return new RatioBound("≥ " + bound(bound) + "× faster", true, bound, Double.MAX_VALUE);
         }
 
         private static String bound(double bound) {
@@ -121,7 +121,7 @@ final class Targets {
     private record Peer(Candidate candidate, double figure) {}
 
     private void time(
-            String what, Series ours, ToDoubleFunction<Sample> figure, Predicate<Candidate> peers, Want want) {
+            String what, Series ours, ToDoubleFunction<Sample> figure, Predicate<Candidate> peers, RatioBound want) {
         compare(
                 what,
                 results.median(ours, figure),
@@ -130,7 +130,7 @@ final class Targets {
                 want);
     }
 
-    private void rate(String what, Series ours, Predicate<Candidate> peers, Want want) {
+    private void rate(String what, Series ours, Predicate<Candidate> peers, RatioBound want) {
         compare(
                 what,
                 results.median(ours, Sample::perSecond),
@@ -161,7 +161,7 @@ final class Targets {
     }
 
     private void compare(
-            String what, OptionalDouble ours, Optional<Peer> peer, DoubleFunction<String> show, Want want) {
+            String what, OptionalDouble ours, Optional<Peer> peer, DoubleFunction<String> show, RatioBound want) {
         String mine = ours.isPresent() ? show.apply(ours.getAsDouble()) : "–";
         String theirs = peer.map(found -> found.candidate().title() + " " + show.apply(found.figure()))
                 .orElse("not run");
@@ -226,7 +226,7 @@ final class Targets {
                     ours,
                     peer,
                     bytes -> Figures.whole(bytes) + " B",
-                    Want.atMost(1));
+                    RatioBound.atMost(1));
         });
     }
 

@@ -63,7 +63,7 @@ class DriverIT {
 
     @Test
     @Tag("long")
-    void asksServersThatHaveJustStarted(@TempDir Path root) throws Exception {
+    void measuresNewlyStartedServers(@TempDir Path root) throws Exception {
         List<Sheet.Figure> figures = new Fresh(withServer(root), List.of(Candidate.CONCORD), 1.5, said::add).run(true);
         assertThat(figures)
                 .hasSize(24)
@@ -73,7 +73,7 @@ class DriverIT {
 
     @Test
     @Tag("long")
-    void measuresWhatClientsHoldAndWhatWritesWaitFor(@TempDir Path root) throws Exception {
+    void measuresNearCacheReadsAndWrites(@TempDir Path root) throws Exception {
         List<Sheet.Figure> figures = new Clients(withServer(root), List.of(Candidate.CONCORD), 0.1, said::add).run();
         assertThat(figures)
                 .hasSizeBetween(13, 14) // the last one needs root

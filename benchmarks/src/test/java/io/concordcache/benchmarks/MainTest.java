@@ -53,7 +53,7 @@ class MainTest {
     }
 
     @Test
-    void placeThatCannotBeWrittenTo(@TempDir Path temporary) throws IOException {
+    void rejectsUnwritableOutputDirectory(@TempDir Path temporary) throws IOException {
         Path file = Files.createFile(temporary.resolve("file"));
         assertThat(run("--out", file.resolve("out").toString())).isEqualTo(2);
         assertThat(said.toString()).contains("cannot write to " + file.resolve("out"));

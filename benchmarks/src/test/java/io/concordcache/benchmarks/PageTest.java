@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.benchmarks.Sheet.Figure;
 import io.concordcache.benchmarks.Sheet.Unit;
-import io.concordcache.benchmarks.member.Done;
+import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.Pace;
 import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.Work;
@@ -114,12 +114,12 @@ class PageTest {
                         new Figure("Concord 0.1.0, client", "put, 1 thread, median", 4, Unit.TIMES));
     }
 
-    private static Done done(long... nanos) {
+    private static TaskResult done(long... nanos) {
         Histogram latencies = new Histogram(3);
         for (long one : nanos) {
             latencies.recordValue(one);
         }
-        return new Done(nanos.length, 1, 1, latencies);
+        return new TaskResult(nanos.length, 1, 1, latencies);
     }
 
     @Test

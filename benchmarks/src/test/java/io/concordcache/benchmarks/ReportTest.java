@@ -64,7 +64,7 @@ class ReportTest {
     }
 
     @Test
-    void whatWasNotMeasuredIsNoVerdict() {
+    void unmeasuredTargetHasNoVerdict() {
         Targets.Row row = row("get hit, mutable value, on the follower", "not run");
         assertThat(row.ours()).isEqualTo("–");
         assertThat(row.isMet()).isNull();
@@ -77,7 +77,7 @@ class ReportTest {
     }
 
     @Test
-    void markdownSaysWhatItTakesToRepeat() {
+    void markdownDescribesHowToReproduce() {
         assertThat(Report.markdown(results))
                 .contains("# Concord and others, side by side")
                 .contains("2026-11-24: 2 cores, JDK 17")
@@ -90,7 +90,7 @@ class ReportTest {
     }
 
     @Test
-    void pageNeedsNothingFromElsewhere() {
+    void htmlIsSelfContained() {
         String page = Report.html(results);
         assertThat(page)
                 .contains("<td>not run: no redis-server</td>")

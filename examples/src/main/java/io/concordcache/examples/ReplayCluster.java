@@ -168,7 +168,7 @@ final class ReplayCluster {
                 "members    %d processes, all serve after %.1f s%n", ids.size(), (System.nanoTime() - started) / 1e9);
         List<ReplayMember.Result> results;
         try (ProgressBar progress = Replay.progress(trace.keys().length)) {
-            tell(ReplayMember.REPLAY);
+            sendToAll(ReplayMember.REPLAY);
             results = awaitAll(ReplayMember.RESULT, progress).stream()
                     .map(ReplayMember.Result::of)
                     .toList();
@@ -178,7 +178,7 @@ final class ReplayCluster {
         return work.maxEntries() == null && !isExact(trace, results) ? 1 : 0;
     }
 
-    private void tell(String command) {
+    private void sendToAll(String command) {
         nodes.forEach(node -> node.to.println(command));
     }
 
@@ -192,7 +192,7 @@ final class ReplayCluster {
         while (answers.size() < nodes.size()) {
             Said next = said.poll(POLL_SECONDS, TimeUnit.SECONDS);
             if (next != null) {
-                hear(next.node, next.line, word, answers, progress);
+                handleLine(next.node, next.line, word, answers, progress);
             }
             for (Node node : nodes) {
                 if (node.isSilent()) {
@@ -203,7 +203,7 @@ final class ReplayCluster {
         return ids.stream().map(answers::get).map(Objects::requireNonNull).toList();
     }
 
-    private static void hear(
+    private static void handleLine(
             Node node, String line, String word, Map<String, String> answers, @Nullable ProgressBar progress) {
         if (line.startsWith(ReplayMember.FAILED)) {
             throw new FailedException("member " + node.id + " " + line);
@@ -265,7 +265,7 @@ final class ReplayCluster {
      */
     private boolean isExact(Trace trace, List<ReplayMember.Result> results) throws InterruptedException {
         long distinct = trace.distinctKeys();
-        tell(ReplayMember.COUNT);
+        sendToAll(ReplayMember.COUNT);
         List<String> counts = awaitAll(ReplayMember.COUNTED, null);
         List<String> wrong = new ArrayList<>();
         long total = 0;

@@ -146,7 +146,7 @@ class ExamplesTest {
 
     @Test
     @Tag("slow")
-    void threeMembersGoOnWithoutTheirLeader() throws Exception {
+    void threeMembersSurviveLeaderCrash() throws Exception {
         Cluster.show(new PrintStream(printed, true, StandardCharsets.UTF_8));
         assertThat(printed())
                 .contains("m2 reads   greeting = hello from m1", "m1 reads   greeting = hello from m3", "kill -9")
@@ -246,7 +246,7 @@ class ExamplesTest {
     /** Simulates Ctrl-C: the member processes must exit with the program. */
     @Test
     @Tag("slow")
-    void replayThatIsEndedLeavesNothingBehind() throws Exception {
+    void terminatedReplayLeavesNothingBehind() throws Exception {
         List<Path> before = directories();
         Process program = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -75,7 +75,7 @@ class ReadmeTest {
     }
 
     @Test
-    void codeOfTheManualStandsInTheExamples() throws IOException {
+    void manualSnippetsAppearInTheExamples() throws IOException {
         List<List<String>> sources;
         try (Stream<Path> files = Files.walk(ROOT.resolve("examples"))) {
             sources = files.filter(path -> path.toString().matches(".*\\.(java|xml)")
@@ -147,7 +147,7 @@ class ReadmeTest {
 
     /** Every link must point to an existing file and heading. */
     @Test
-    void linksLeadSomewhere() throws IOException {
+    void linksResolve() throws IOException {
         Pattern link = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]*))?\\)");
         try (Stream<Path> files = Stream.concat(Files.list(ROOT), Files.walk(ROOT.resolve("docs")))) {
             for (Path page :

@@ -88,7 +88,7 @@ final class Applications implements AutoCloseable {
                 .completeOnTimeout("late", Nodes.START_SECONDS, TimeUnit.SECONDS)
                 .join();
         if (!said.startsWith("up")) {
-            throw new Injector.WrongException(started.name + " did not start: " + said);
+            throw new Injector.ViolationException(started.name + " did not start: " + said);
         }
     }
 
@@ -131,7 +131,7 @@ final class Applications implements AutoCloseable {
     void requireAlive() {
         for (Running each : all()) {
             if (!each.process.isAlive()) {
-                throw new Injector.WrongException(each.name + " exited unexpectedly; see its log");
+                throw new Injector.ViolationException(each.name + " exited unexpectedly; see its log");
             }
         }
     }
@@ -155,7 +155,7 @@ final class Applications implements AutoCloseable {
     }
 
     /** Returns the applications' totals, and adds their operations to {@code counts}. */
-    Report.Transactions transactions(int stale, Counts counts) {
+    Report.Transactions transactions(int stale, OperationCounts counts) {
         long[] sums = new long[3];
         for (int i = 1; i <= count(); i++) {
             if (Files.exists(notes(i))) {
@@ -165,7 +165,7 @@ final class Applications implements AutoCloseable {
         return new Report.Transactions(sums[0], sums[1], sums[2], stale);
     }
 
-    private static Stress.Reader reader(String name, long[] sums, Counts counts) {
+    private static Stress.Reader reader(String name, long[] sums, OperationCounts counts) {
         return new Stress.Reader() {
             @Override
             public void committed(long atNanos) {

@@ -24,7 +24,7 @@ final class Caches {
      */
     record Open(
             long id,
-            Watch watch,
+            ListenerChecker watch,
             CacheStore.Subscription subscription,
             @Nullable Cache<String, String> jcache) {}
 
@@ -78,7 +78,7 @@ final class Caches {
             Outcome created = store.execute(new Command.CreateCache(CacheDefinition.named(name)));
             id = created.held() ? created.afterVersion() : created.beforeVersion();
         }
-        Watch watch = new Watch(name);
+        ListenerChecker watch = new ListenerChecker(name);
         Open opened = new Open(id, watch, store.subscribe(id, watch), jcache);
         open.put(name, opened);
         return opened;

@@ -139,7 +139,7 @@ public enum Canary {
                                     int access, String name, String types, String signature, String[] exceptions) {
                                 MethodVisitor method = super.visitMethod(access, name, types, signature, exceptions);
                                 if (!guards.contains(name)) {
-                                    return new Parts(method, name, guards, seen);
+                                    return new InstructionRemover(method, name, guards, seen);
                                 }
                                 seen.add(name);
                                 returnAtOnce(method, Type.getReturnType(types));
@@ -154,12 +154,12 @@ public enum Canary {
     }
 
     /** Removes single calls and field writes from a method. */
-    private static final class Parts extends MethodVisitor {
+    private static final class InstructionRemover extends MethodVisitor {
         private final String method;
         private final List<String> guards;
         private final Set<String> seen;
 
-        Parts(MethodVisitor to, String method, List<String> guards, Set<String> seen) {
+        InstructionRemover(MethodVisitor to, String method, List<String> guards, Set<String> seen) {
             super(Opcodes.ASM9, to);
             this.method = method;
             this.guards = guards;

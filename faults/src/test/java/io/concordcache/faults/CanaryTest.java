@@ -30,7 +30,7 @@ class CanaryTest {
     }
 
     @Test
-    void aGuardThatIsNotThereIsNoGuard() {
+    void rejectsAMissingGuard() {
         assertThatThrownBy(() -> Canary.without(List.of("guess"), content("io/concordcache/raft/lease/ReadLeases")))
                 .hasMessageContaining("guess");
         assertThatThrownBy(

@@ -67,12 +67,12 @@ record FailingDisk(Path control) {
     }
 
     /** Blocks log writes until {@link #heal}. */
-    void stand() throws IOException {
+    void blockLogWrites() throws IOException {
         set(0, 0, 1);
     }
 
     /** Returns the number of calls that failed or blocked during the current fault. */
-    int hit() throws IOException {
+    int affectedCalls() throws IOException {
         if (!Files.exists(control)) {
             return 0;
         }
@@ -80,9 +80,9 @@ record FailingDisk(Path control) {
         return bytes.getInt(2 * Integer.BYTES) + bytes.getInt(4 * Integer.BYTES);
     }
 
-    /** Ends the fault; returns the last value of {@link #hit}. */
+    /** Ends the fault; returns the last value of {@link #affectedCalls}. */
     int heal() throws IOException {
-        int hit = hit();
+        int hit = affectedCalls();
         set(0, 0, 0);
         return hit;
     }

@@ -40,7 +40,7 @@ class FailingDiskTest {
     }
 
     @Test
-    void writesFailUntilItIsWell() throws Exception {
+    void writesFailUntilHealed() throws Exception {
         disk.fail(FailingDisk.Error.EIO, ALWAYS);
         assertThat(write(data.resolve("log"))).contains("Input/output error");
         assertThat(disk.heal()).isPositive();
@@ -49,19 +49,19 @@ class FailingDiskTest {
     }
 
     @Test
-    void thatThereIsNoSpaceIsSaidByWrites() throws Exception {
+    void writesReportAFullDisk() throws Exception {
         disk.fail(FailingDisk.Error.ENOSPC, ALWAYS);
         assertThat(write(data.resolve("log"))).contains("No space left on device");
     }
 
     @Test
     @Timeout(60)
-    void whatIsWrittenToTheLogWaitsUntilItIsWell() throws Exception {
-        disk.stand();
+    void logWritesBlockUntilHealed() throws Exception {
+        disk.blockLogWrites();
         assertThat(write(data.resolve("other"))).contains("1+0 records out");
         Path log = data.resolve("log_inprogress_0");
         CompletableFuture<String> written = CompletableFuture.supplyAsync(() -> writeUnchecked(log));
-        while (disk.hit() == 0) {
+        while (disk.affectedCalls() == 0) {
             Thread.onSpinWait();
         }
         assertThat(written).isNotDone();
@@ -80,7 +80,7 @@ class FailingDiskTest {
     }
 
     @Test
-    void otherDirectoriesAreWell() throws Exception {
+    void otherDirectoriesAreUnaffected() throws Exception {
         disk.fail(FailingDisk.Error.EIO, ALWAYS);
         Path beside = Files.createDirectories(directory.resolve("data-of-another"));
         assertThat(write(beside.resolve("log"))).contains("1+0 records out").doesNotContain("error");

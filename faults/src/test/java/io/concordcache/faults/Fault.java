@@ -16,58 +16,58 @@ record Fault(int number, Kind kind, int at, long restMillis, long lengthMillis, 
 
     /** The kinds of fault, each with its target. */
     enum Kind {
-        KILL_LEADER(Whom.LEADER, "kill -9 of the leader"),
-        KILL_FOLLOWER(Whom.FOLLOWER, "kill -9 of a follower"),
-        KILL_ALL(Whom.ALL, "kill -9 of all members at once"),
-        KILL_ROLLING(Whom.ALL, "kill -9 of one member after the other"),
-        KILL_CLIENT(Whom.CLIENT, "kill -9 of a client"),
-        STOP_LEADER(Whom.LEADER, "SIGSTOP of the leader"),
-        STOP_FOLLOWER(Whom.FOLLOWER, "SIGSTOP of a follower"),
-        CUT_LEADER(Whom.LEADER, "the leader is partitioned from the majority and the clients"),
-        CUT_FOLLOWER(Whom.FOLLOWER, "a follower is partitioned"),
-        CUT_ALL(Whom.ALL, "no member reaches another"),
-        CUT_BRIDGE(Whom.FOLLOWER, "a partition into two halves that one member bridges"),
-        CUT_OUT(Whom.LEADER, "the leader's outbound packets are dropped"),
-        CUT_IN(Whom.ANY, "a member's inbound packets are dropped"),
-        CUT_CLIENT(Whom.CLIENT, "a client reaches no member"),
-        LOSS(Whom.ALL, "packets are lost on all links"),
-        SLOW(Whom.ANY, "a member's outbound bandwidth is throttled"),
-        DELAY(Whom.LEADER, "packets take 20 to 200 ms each way, on all links or those of the leader"),
-        REORDER(Whom.ALL, "packets are reordered and duplicated on all links"),
-        CLOCK_HOUR(Whom.ANY, "the wall clock jumps by an hour"),
-        CLOCK_SECOND(Whom.LEADER, "the wall clock jumps by a second"),
-        TRANSFER(Whom.FOLLOWER, "leadership is transferred"),
-        LAG(Whom.FOLLOWER, "a member is down until the log is compacted, and needs a snapshot"),
-        REPLACE(Whom.ANY, "a member is removed, loses its directory, joins again and is added"),
-        REPLACE_LIFE(Whom.ANY, "a member is killed, loses its directory, and starts again"),
-        LOSE_MAJORITY(Whom.FOLLOWER, "a majority loses its data, and a surviving follower recovers"),
-        DISK_FULL(Whom.SMALL_DISK, "no space on the disk of a member"),
-        IO_ERROR(Whom.ANY, "a member's disk writes fail intermittently"),
-        READ_ONLY(Whom.SMALL_DISK, "a member starts on a disk that is mounted read-only"),
-        TORN_LOG(Whom.FOLLOWER, "the last bytes of a member's log are missing"),
-        FLIPPED_LOG(Whom.FOLLOWER, "a bit near the end of a member's log is flipped"),
-        FLIPPED_SNAPSHOT(Whom.FOLLOWER, "a bit in a member's snapshot is flipped"),
-        AWAY_AND_DISK(Whom.ALL, "a member is down, another's disk fails, and then the leader is lost"),
-        AWAY_AND_STALL(Whom.ALL, "a member is down, another's disk hangs, and both others crash"),
-        SNAPSHOT_UNDER_LEASE(Whom.FOLLOWER, "a member needs a snapshot while it holds a read lease"),
-        NARROW(Whom.FOLLOWER, "a member catches up over throttled links while large values are written"),
-        LIMITS(Whom.ALL, "rolling change of the maximum log entry size"),
-        CUT_FEED(Whom.ALL, "clients reach no member but the leader"),
-        SCALE(Whom.FOLLOWER, "all members but one shut down gracefully and rejoin empty");
+        KILL_LEADER(Target.LEADER, "kill -9 of the leader"),
+        KILL_FOLLOWER(Target.FOLLOWER, "kill -9 of a follower"),
+        KILL_ALL(Target.ALL, "kill -9 of all members at once"),
+        KILL_ROLLING(Target.ALL, "kill -9 of one member after the other"),
+        KILL_CLIENT(Target.CLIENT, "kill -9 of a client"),
+        STOP_LEADER(Target.LEADER, "SIGSTOP of the leader"),
+        STOP_FOLLOWER(Target.FOLLOWER, "SIGSTOP of a follower"),
+        CUT_LEADER(Target.LEADER, "the leader is partitioned from the majority and the clients"),
+        CUT_FOLLOWER(Target.FOLLOWER, "a follower is partitioned"),
+        CUT_ALL(Target.ALL, "no member reaches another"),
+        CUT_BRIDGE(Target.FOLLOWER, "a partition into two halves that one member bridges"),
+        CUT_OUT(Target.LEADER, "the leader's outbound packets are dropped"),
+        CUT_IN(Target.ANY, "a member's inbound packets are dropped"),
+        CUT_CLIENT(Target.CLIENT, "a client reaches no member"),
+        LOSS(Target.ALL, "packets are lost on all links"),
+        SLOW(Target.ANY, "a member's outbound bandwidth is throttled"),
+        DELAY(Target.LEADER, "packets take 20 to 200 ms each way, on all links or those of the leader"),
+        REORDER(Target.ALL, "packets are reordered and duplicated on all links"),
+        CLOCK_HOUR(Target.ANY, "the wall clock jumps by an hour"),
+        CLOCK_SECOND(Target.LEADER, "the wall clock jumps by a second"),
+        TRANSFER(Target.FOLLOWER, "leadership is transferred"),
+        LAG(Target.FOLLOWER, "a member is down until the log is compacted, and needs a snapshot"),
+        REPLACE(Target.ANY, "a member is removed, loses its directory, joins again and is added"),
+        REPLACE_LIFE(Target.ANY, "a member is killed, loses its directory, and starts again"),
+        LOSE_MAJORITY(Target.FOLLOWER, "a majority loses its data, and a surviving follower recovers"),
+        DISK_FULL(Target.SMALL_DISK, "no space on the disk of a member"),
+        IO_ERROR(Target.ANY, "a member's disk writes fail intermittently"),
+        READ_ONLY(Target.SMALL_DISK, "a member starts on a disk that is mounted read-only"),
+        TORN_LOG(Target.FOLLOWER, "the last bytes of a member's log are missing"),
+        FLIPPED_LOG(Target.FOLLOWER, "a bit near the end of a member's log is flipped"),
+        FLIPPED_SNAPSHOT(Target.FOLLOWER, "a bit in a member's snapshot is flipped"),
+        AWAY_AND_DISK(Target.ALL, "a member is down, another's disk fails, and then the leader is lost"),
+        AWAY_AND_STALL(Target.ALL, "a member is down, another's disk hangs, and both others crash"),
+        SNAPSHOT_UNDER_LEASE(Target.FOLLOWER, "a member needs a snapshot while it holds a read lease"),
+        NARROW(Target.FOLLOWER, "a member catches up over throttled links while large values are written"),
+        LIMITS(Target.ALL, "rolling change of the maximum log entry size"),
+        CUT_FEED(Target.ALL, "clients reach no member but the leader"),
+        SCALE(Target.FOLLOWER, "all members but one shut down gracefully and rejoin empty");
 
-        private final Whom whom;
+        private final Target whom;
         private final String says;
 
-        Kind(Whom whom, String says) {
+        Kind(Target whom, String says) {
             this.whom = whom;
             this.says = says;
         }
 
-        Whom whom() {
+        Target target() {
             return whom;
         }
 
-        String says() {
+        String description() {
             return says;
         }
 
@@ -137,7 +137,7 @@ record Fault(int number, Kind kind, int at, long restMillis, long lengthMillis, 
         }
     }
 
-    enum Whom {
+    enum Target {
         LEADER,
         FOLLOWER,
         ANY,

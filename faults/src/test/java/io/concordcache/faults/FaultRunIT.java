@@ -19,7 +19,7 @@ class FaultRunIT {
 
     @Test
     @Timeout(2_400)
-    void whateverHappensToMembersNothingWrongIsRead() throws Exception {
+    void historiesStayConsistentUnderFaults() throws Exception {
         long seed = Long.getLong("faults.seed", System.nanoTime() & 0xffffff);
         Run.Amount quick = Mode.QUICK.enough();
         Run.Amount quarter = new Run.Amount(MOST_SECONDS, quick.faults() / 4, quick.operations() / 4);

@@ -42,27 +42,27 @@ final class Injector {
     record Injected(String target, long healedNanos, String note) {}
 
     /** Signals that the product misbehaved. */
-    static final class WrongException extends RuntimeException {
+    static final class ViolationException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        WrongException(String what) {
+        ViolationException(String what) {
             super(what);
         }
     }
 
     /** Receives the intervals in which a member's wall clock was changed. */
-    interface Jumps {
+    interface ClockJumpListener {
         void jumped(long fromNanos, long untilNanos);
     }
 
     private final Nodes nodes;
-    private final Jumps jumps;
-    private final Together together;
+    private final ClockJumpListener jumps;
+    private final CompoundFaults together;
 
-    Injector(Nodes nodes, Jumps jumps) {
+    Injector(Nodes nodes, ClockJumpListener jumps) {
         this.nodes = nodes;
         this.jumps = jumps;
-        this.together = new Together(nodes, this);
+        this.together = new CompoundFaults(nodes, this);
     }
 
     static void pause(long millis) {
@@ -81,7 +81,7 @@ final class Injector {
             }
             pause(100);
         } while (System.nanoTime() - deadline < 0);
-        throw new WrongException("timed out after " + seconds + " s: " + what);
+        throw new ViolationException("timed out after " + seconds + " s: " + what);
     }
 
     String leader() {
@@ -91,7 +91,7 @@ final class Injector {
     /** Chooses the fault's target. */
     private String target(Fault fault) {
         List<String> members = nodes.members();
-        return switch (fault.kind().whom()) {
+        return switch (fault.kind().target()) {
             case LEADER -> leader();
             case FOLLOWER -> {
                 List<String> others = nodes.membersBut(leader());
@@ -105,11 +105,11 @@ final class Injector {
     }
 
     /** Receives the target as soon as it is chosen. */
-    interface Begins {
+    interface TargetListener {
         void begins(String target);
     }
 
-    Injected inject(Fault fault, Begins told) throws IOException {
+    Injected inject(Fault fault, TargetListener told) throws IOException {
         String target = target(fault);
         told.begins(target);
         return switch (fault.kind()) {
@@ -120,8 +120,8 @@ final class Injector {
             case CUT_LEADER, CUT_FOLLOWER -> cut(target, links(List.of(target), others(target, fault)), fault);
             case CUT_ALL -> cut(target, all(), fault);
             case CUT_BRIDGE -> cut(target, bridge(target), fault);
-            case CUT_OUT -> cut(target, oneWay(List.of(target), but(target)), fault);
-            case CUT_IN -> cut(target, oneWay(but(target), List.of(target)), fault);
+            case CUT_OUT -> cut(target, oneWay(List.of(target), allExcept(target)), fault);
+            case CUT_IN -> cut(target, oneWay(allExcept(target), List.of(target)), fault);
             case CUT_CLIENT -> cut(target, links(List.of(target), nodes.members()), fault);
             case LOSS -> loss(fault);
             case SLOW -> slow(target, fault);
@@ -141,12 +141,12 @@ final class Injector {
             case DISK_FULL -> diskFull(target, fault);
             case IO_ERROR -> ioError(target, fault);
             case READ_ONLY -> readOnly(target, fault);
-            case TORN_LOG -> damaged(target, Damage.tear(killed(target), fault.strength()));
-            case FLIPPED_LOG -> damaged(target, Damage.flipLog(killed(target), fault.strength()));
+            case TORN_LOG -> damaged(target, FileCorruptor.tear(killed(target), fault.strength()));
+            case FLIPPED_LOG -> damaged(target, FileCorruptor.flipLog(killed(target), fault.strength()));
             case FLIPPED_SNAPSHOT -> {
                 nodes.ask(target, "snapshot " + nodes.member(target).id());
                 pause(fault.lengthMillis()); // the snapshot is written asynchronously
-                yield damaged(target, Damage.flipSnapshot(killed(target), fault.strength()));
+                yield damaged(target, FileCorruptor.flipSnapshot(killed(target), fault.strength()));
             }
             case AWAY_AND_DISK -> together.awayAndDisk(fault);
             case AWAY_AND_STALL -> together.awayAndStall(fault);
@@ -171,13 +171,13 @@ final class Injector {
     }
 
     static void awaitUp(String id, CompletableFuture<String> start) {
-        String said = said(start);
+        String said = startResult(start);
         if (!said.equals("up")) {
-            throw new WrongException(id + " did not restart: " + said);
+            throw new ViolationException(id + " did not restart: " + said);
         }
     }
 
-    static String said(CompletableFuture<String> start) {
+    static String startResult(CompletableFuture<String> start) {
         return start.exceptionally(failure -> "no response within " + Nodes.START_SECONDS + " s")
                 .join();
     }
@@ -215,13 +215,13 @@ final class Injector {
     /** One direction of a network link. */
     record Link(String from, String to) {}
 
-    private List<String> but(String id) {
+    private List<String> allExcept(String id) {
         return nodes.all().stream().filter(other -> !other.equals(id)).toList();
     }
 
     /** Returns the other side of the partition; sometimes a client stays with the isolated member. */
     private List<String> others(String id, Fault fault) {
-        List<String> others = new ArrayList<>(but(id));
+        List<String> others = new ArrayList<>(allExcept(id));
         if (fault.strength() > 0.5) {
             others.remove(nodes.clients().get(nodes.clients().size() - 1));
         }
@@ -315,7 +315,7 @@ final class Injector {
         boolean isAll = fault.at() % 2 == 0;
         Random random = new Random(fault.at());
         List<SlowSwitch.Link> slow = new ArrayList<>();
-        for (Link link : isAll ? oneWay(nodes.all(), nodes.all()) : links(List.of(leader), but(leader))) {
+        for (Link link : isAll ? oneWay(nodes.all(), nodes.all()) : links(List.of(leader), allExcept(leader))) {
             int least = random.nextInt(20, 150);
             slow.add(new SlowSwitch.Link(
                     nodes.host(link.from), nodes.host(link.to), least, random.nextInt(least + 10, 201), 0, true));
@@ -392,7 +392,7 @@ final class Injector {
     }
 
     private Injected replace(String id, boolean runs) throws IOException {
-        if (nodes.comeAndGo()) {
+        if (nodes.hasDynamicMembership()) {
             if (runs) {
                 nodes.kill(id);
             }
@@ -414,9 +414,9 @@ final class Injector {
 
     /** Starts a member with {@code join}, and adds it through another one. */
     void join(String id, String through) {
-        String said = said(nodes.start(id, "join"));
+        String said = startResult(nodes.start(id, "join"));
         if (!said.equals("up")) {
-            throw new WrongException(id + " cannot join: " + said);
+            throw new ViolationException(id + " cannot join: " + said);
         }
         admin(through, "add " + nodes.member(id), nodes.member(id).id(), true);
     }
@@ -467,29 +467,29 @@ final class Injector {
             await(id + " writes after its disk has recovered", WRITE_SECONDS, () -> {
                 String said = nodes.isAlive(id) ? nodes.ask(id, "fill 1 1") : "ended";
                 if (said.equals("ended")) {
-                    throw new WrongException(id + " exited when its disk failed");
+                    throw new ViolationException(id + " exited when its disk failed");
                 }
                 if (!said.equals(answers.peekLast())) {
                     answers.add(said);
                 }
                 return said.equals("ok") ? said : null;
             });
-        } catch (WrongException e) {
-            throw new WrongException(e.getMessage() + "; " + how + "; responses: " + answers);
+        } catch (ViolationException e) {
+            throw new ViolationException(e.getMessage() + "; " + how + "; responses: " + answers);
         }
     }
 
     private Injected readOnly(String id, Fault fault) {
         nodes.kill(id);
         Commands.run("mount", "-o", "remount,ro", nodes.disk(id).toString());
-        String said = said(nodes.start(id));
+        String said = startResult(nodes.start(id));
         pause(fault.lengthMillis());
         if (nodes.isAlive(id)) {
             nodes.kill(id);
         }
         Commands.run("mount", "-o", "remount,rw", nodes.disk(id).toString());
         if (!said.startsWith("refused ")) {
-            throw new WrongException(id + " did not refuse to start on a read-only disk; response: " + said);
+            throw new ViolationException(id + " did not refuse to start on a read-only disk; response: " + said);
         }
         return new Injected(id, restart(List.of(id)), said);
     }
@@ -497,12 +497,12 @@ final class Injector {
     /** The member must either refuse to start, and is then replaced, or start and converge with the others. */
     private Injected damaged(String id, String how) throws IOException {
         long began = System.nanoTime();
-        String said = said(nodes.start(id));
+        String said = startResult(nodes.start(id));
         if (said.equals("up")) {
             return new Injected(id, began, how + ": started");
         }
         if (!said.startsWith("refused ")) {
-            throw new WrongException(id + " neither started nor refused to: " + said + "; " + how);
+            throw new ViolationException(id + " neither started nor refused to: " + said + "; " + how);
         }
         return new Injected(id, replace(id, false).healedNanos(), how + ": " + said);
     }

@@ -48,7 +48,7 @@ final class Journal implements AutoCloseable {
         write("? " + began + " " + ended + "\n");
     }
 
-    void wrong(String what) {
+    void violation(String what) {
         write("! " + what.replace('\n', ' ') + "\n");
     }
 
@@ -79,9 +79,9 @@ final class Journal implements AutoCloseable {
          *
          * @param known whether it certainly had no effect
          */
-        void answered(boolean known, long began, long ended);
+        void callFailed(boolean known, long began, long ended);
 
-        void wrong(String what);
+        void violation(String what);
     }
 
     /** Reads a journal incrementally while it is being written. */
@@ -120,14 +120,14 @@ final class Journal implements AutoCloseable {
             if (first == '>') {
                 open.add(Op.parse(line.substring(1)));
             } else if (first == '!') {
-                reader.wrong(line.substring(2));
+                reader.violation(line.substring(2));
             } else if (first == '?' || first == 'x') {
                 String[] words = line.split(" ");
                 if (first == '?') {
                     open.forEach(reader::operation);
                 }
                 open.clear();
-                reader.answered(first == 'x', Long.parseLong(words[1]), Long.parseLong(words[2]));
+                reader.callFailed(first == 'x', Long.parseLong(words[1]), Long.parseLong(words[2]));
             } else {
                 open.clear();
                 reader.operation(Op.parse(line));

@@ -25,12 +25,12 @@ class JournalTest {
         }
 
         @Override
-        public void answered(boolean known, long began, long ended) {
+        public void callFailed(boolean known, long began, long ended) {
             lines.add((known ? "not done " : "unknown ") + began + " " + ended);
         }
 
         @Override
-        public void wrong(String what) {
+        public void violation(String what) {
             lines.add("wrong " + what);
         }
     }
@@ -47,7 +47,7 @@ class JournalTest {
     }
 
     @Test
-    void tellsWhatCameOfEachOperation() {
+    void reportsEachOutcome() {
         Path file = directory.resolve("a.ops");
         Told told = new Told();
         Journal.Tail tail;
@@ -64,13 +64,13 @@ class JournalTest {
                     .containsExactly("s put k 6 - unknown value=b", "s put l 6 - unknown value=c", "unknown 6 9");
             journal.begins(List.of(put("k", 10, "d")));
             journal.notDone(10, 11);
-            journal.wrong("two\nlines");
+            journal.violation("two\nlines");
             assertThat(told(tail, told)).containsExactly("not done 10 11", "wrong two lines");
         }
     }
 
     @Test
-    void whatAKilledProcessLeftIsUnknownOnceNobodyWaitsForIt() throws Exception {
+    void pendingWritesOfAKilledProcessBecomeUnknown() throws Exception {
         Path file = directory.resolve("a.ops");
         Told told = new Told();
         Journal.Tail tail = new Journal.Tail(file, told);

@@ -38,7 +38,7 @@ final class Judge {
     private final Path journals;
     private final Path evidence;
     private final long baseNanos;
-    private final Counts counts;
+    private final OperationCounts counts;
     private final Map<Path, Journal.Tail> tails = new TreeMap<>();
     private final Map<String, List<Op>> groups = new HashMap<>();
     private final List<Jump> jumps = new ArrayList<>();
@@ -51,7 +51,7 @@ final class Judge {
      *
      * @param evidence the directory for histories that fail the check
      */
-    Judge(Path journals, Path evidence, long baseNanos, Counts counts) {
+    Judge(Path journals, Path evidence, long baseNanos, OperationCounts counts) {
         this.journals = journals;
         this.evidence = evidence;
         this.baseNanos = baseNanos;
@@ -109,12 +109,12 @@ final class Judge {
             }
 
             @Override
-            public void answered(boolean known, long began, long ended) {
+            public void callFailed(boolean known, long began, long ended) {
                 counts.failed(process, known, began);
             }
 
             @Override
-            public void wrong(String what) {
+            public void violation(String what) {
                 findings.add(new Finding("", "told", System.nanoTime(), name + ": " + what));
             }
         });
@@ -122,7 +122,7 @@ final class Judge {
 
     /** A clear affects all keys in its generation's cache. */
     private static String groupOf(Op op) {
-        return op.key().equals(Op.ALL) ? Mix.Group.MANY.letter() + op.call() : Keys.groupOf(op.key());
+        return op.key().equals(Op.ALL) ? OperationMix.Group.MANY.letter() + op.call() : Keys.groupOf(op.key());
     }
 
     private static long generationOf(String group) {
@@ -131,7 +131,7 @@ final class Judge {
 
     private Rules rules(String group) {
         long bound = CLOCK_BOUND_NANOS;
-        if (group.startsWith(Mix.Group.TTL.letter())) {
+        if (group.startsWith(OperationMix.Group.TTL.letter())) {
             long from = baseNanos + generationOf(group) * Keys.GENERATION_NANOS;
             long until = from + 2 * Keys.GENERATION_NANOS; // its last entry has expired by then
             boolean jumped = jumps.stream().anyMatch(jump -> jump.fromNanos < until && from < jump.untilNanos);

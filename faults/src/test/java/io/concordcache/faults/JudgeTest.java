@@ -18,7 +18,7 @@ class JudgeTest {
     @TempDir
     private Path directory;
 
-    private final Counts counts = new Counts(BASE);
+    private final OperationCounts counts = new OperationCounts(BASE);
     private Path journals;
     private Judge judge;
 
@@ -64,7 +64,7 @@ class JudgeTest {
     }
 
     @Test
-    void entriesEndOnTimeUnlessAClockJumped() {
+    void entriesMustExpireOnTimeUnlessAClockJumped() {
         String put = "put t0.1 1001 1005 ok value=1 version=7 ttl=" + SECOND;
         String early = "get t0.1 1006 1007 ok found=";
         notes("m1_1w1", put, early);
@@ -102,9 +102,9 @@ class JudgeTest {
     }
 
     @Test
-    void whatProcessesFindWrongIsAFinding() {
+    void reportsViolationsFromJournals() {
         try (Journal journal = new Journal(journals.resolve("m1_1listeners.ops"))) {
-            journal.wrong("listener of s-0: twice");
+            journal.violation("listener of s-0: twice");
         }
         judge.judge(BASE);
         assertThat(judge.findings())

@@ -25,15 +25,15 @@ final class Keys {
      *
      * @param place for {@link #unknown}
      */
-    record Key(Mix.Group group, long generation, String name, Place place) {
+    record Key(OperationMix.Group group, long generation, String name, Place place) {
         /** Each generation of multi-key operations has its own cache, so that it can be cleared. */
         String cache() {
-            long number = group == Mix.Group.MANY ? generation : epoch(generation);
+            long number = group == OperationMix.Group.MANY ? generation : epoch(generation);
             return group.letter() + "-" + number;
         }
     }
 
-    record Place(Mix.Group group, int slot) {}
+    record Place(OperationMix.Group group, int slot) {}
 
     private static final class Use {
         private int operations;
@@ -75,7 +75,7 @@ final class Keys {
     }
 
     /** Returns a slot's current key, and counts one operation on it. */
-    synchronized Key take(Mix.Group group, int slot, long now) {
+    synchronized Key take(OperationMix.Group group, int slot, long now) {
         long generation = generation(now);
         if (generation != current) {
             current = generation;
@@ -88,7 +88,7 @@ final class Keys {
     }
 
     /** Returns a superset of the group's keys that were used since this time. */
-    List<Key> since(Mix.Group group, long since, long now) {
+    List<Key> since(OperationMix.Group group, long since, long now) {
         List<Key> keys = new ArrayList<>();
         for (long generation = generation(since); generation <= generation(now); generation++) {
             for (int number = 0; number < (1 + SPARES) * group.slots(); number++) {
@@ -98,7 +98,7 @@ final class Keys {
         return keys;
     }
 
-    private static Key key(Mix.Group group, long generation, int number, Place place) {
+    private static Key key(OperationMix.Group group, long generation, int number, Place place) {
         return new Key(group, generation, group.letter() + generation + "." + number, place);
     }
 

@@ -15,15 +15,15 @@ class KeysTest {
     }
 
     @Test
-    void processesAgreeOnKeysAndGoOnTogether() {
+    void processesSwitchKeysTogether() {
         Keys one = new Keys(BASE, 5);
         Keys other = new Keys(BASE, 5);
-        Key key = one.take(Mix.Group.SINGLE, 3, at(4));
-        assertThat(other.take(Mix.Group.SINGLE, 3, at(4))).isEqualTo(key);
+        Key key = one.take(OperationMix.Group.SINGLE, 3, at(4));
+        assertThat(other.take(OperationMix.Group.SINGLE, 3, at(4))).isEqualTo(key);
         assertThat(key.name()).isEqualTo("s4.3");
         assertThat(Keys.groupOf(key.name())).isEqualTo("s4");
-        assertThat(one.take(Mix.Group.SINGLE, 3, at(5)).name()).isEqualTo("s5.3");
-        assertThat(one.take(Mix.Group.MANY, 1, at(5)).cache()).isEqualTo("m-5");
+        assertThat(one.take(OperationMix.Group.SINGLE, 3, at(5)).name()).isEqualTo("s5.3");
+        assertThat(one.take(OperationMix.Group.MANY, 1, at(5)).cache()).isEqualTo("m-5");
         assertThat(key.cache()).isEqualTo("s-0");
     }
 
@@ -34,7 +34,7 @@ class KeysTest {
         for (int process = 0; process < processes; process++) {
             Keys keys = new Keys(BASE, processes);
             for (int i = 0; i < 1_000; i++) {
-                used.merge(keys.take(Mix.Group.TTL, 2, at(1)).name(), 1, Integer::sum);
+                used.merge(keys.take(OperationMix.Group.TTL, 2, at(1)).name(), 1, Integer::sum);
             }
         }
         assertThat(used).hasSize(10).containsKey("t1.2").containsKey("t1.10");
@@ -42,27 +42,27 @@ class KeysTest {
     }
 
     @Test
-    void outcomesThatAreNotKnownEndAKeyToo() {
+    void unknownOutcomesRetireAKey() {
         int processes = 4;
         Keys keys = new Keys(BASE, processes);
-        Key first = keys.take(Mix.Group.SINGLE, 0, at(1));
+        Key first = keys.take(OperationMix.Group.SINGLE, 0, at(1));
         keys.unknown(first);
-        assertThat(keys.take(Mix.Group.SINGLE, 0, at(1))).isEqualTo(first);
+        assertThat(keys.take(OperationMix.Group.SINGLE, 0, at(1))).isEqualTo(first);
         keys.unknown(first);
-        assertThat(keys.take(Mix.Group.SINGLE, 0, at(1)).name()).isEqualTo("s1.16");
-        assertThat(keys.take(Mix.Group.SINGLE, 1, at(1)).name()).isEqualTo("s1.1");
+        assertThat(keys.take(OperationMix.Group.SINGLE, 0, at(1)).name()).isEqualTo("s1.16");
+        assertThat(keys.take(OperationMix.Group.SINGLE, 1, at(1)).name()).isEqualTo("s1.1");
     }
 
     @Test
-    void whatWasTakenSinceAMomentIsKnown() {
+    void listsKeysUsedSinceATime() {
         Keys keys = new Keys(BASE, 5);
-        Key before = keys.take(Mix.Group.NEAR, 7, at(3));
-        Key first = keys.take(Mix.Group.NEAR, 7, at(4));
+        Key before = keys.take(OperationMix.Group.NEAR, 7, at(3));
+        Key first = keys.take(OperationMix.Group.NEAR, 7, at(4));
         keys.unknown(first);
-        Key second = keys.take(Mix.Group.NEAR, 7, at(4));
-        Key last = keys.take(Mix.Group.NEAR, 0, at(5));
+        Key second = keys.take(OperationMix.Group.NEAR, 7, at(4));
+        Key last = keys.take(OperationMix.Group.NEAR, 0, at(5));
         assertThat(second).isNotEqualTo(first);
-        assertThat(keys.since(Mix.Group.NEAR, at(4), at(5)))
+        assertThat(keys.since(OperationMix.Group.NEAR, at(4), at(5)))
                 .contains(first, second, last)
                 .doesNotContain(before)
                 .doesNotHaveDuplicates();

@@ -209,7 +209,7 @@ final class Node {
                 case "fill" -> fill(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
                 case "burst" -> burst(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
                 case "grow" -> grow(words[2], Integer.parseInt(words[3]), Integer.parseInt(words[4]));
-                case "recall" -> single(caller -> caller.recall(Long.parseLong(words[2])));
+                case "recall" -> single(caller -> caller.readWrittenSince(Long.parseLong(words[2])));
                 case "read" ->
                     single(caller -> caller.read(
                             Long.parseLong(words[2]), Integer.parseInt(words[3]), Integer.parseInt(words[4])));
@@ -233,9 +233,9 @@ final class Node {
     }
 
     private Worker worker(String session, long pauseNanos) {
-        Worker.Place place =
-                new Worker.Place(caches, keys, arguments.role.equals("client"), arguments.journals, pauseNanos);
-        return new Worker(session, place, new Mix(arguments.seed + session.hashCode()));
+        Worker.Context place =
+                new Worker.Context(caches, keys, arguments.role.equals("client"), arguments.journals, pauseNanos);
+        return new Worker(session, place, new OperationMix(arguments.seed + session.hashCode()));
     }
 
     /** Runs a task on a one-off worker. */
@@ -403,10 +403,10 @@ final class Node {
     /** Writes the listeners' findings to a journal. */
     private void noteListeners() {
         List<String> wrong = new ArrayList<>();
-        caches.all().values().forEach(open -> wrong.addAll(open.watch().takeWrong()));
+        caches.all().values().forEach(open -> wrong.addAll(open.watch().takeFindings()));
         if (!wrong.isEmpty()) {
             try (Journal journal = new Journal(arguments.journals.resolve(arguments.session + "listeners.ops"))) {
-                wrong.forEach(journal::wrong);
+                wrong.forEach(journal::violation);
             }
         }
     }
@@ -416,7 +416,7 @@ final class Node {
         long events = 0;
         long gaps = 0;
         for (Map.Entry<String, Caches.Open> each : caches.all().entrySet()) {
-            Watch watch = each.getValue().watch();
+            ListenerChecker watch = each.getValue().watch();
             events += watch.events();
             gaps += watch.gaps();
             List<Map.Entry<Bytes, Long>> known = List.copyOf(watch.versions().entrySet());

@@ -188,7 +188,7 @@ final class Nodes implements AutoCloseable {
     }
 
     /** Sets the class path for later starts; null selects the classes under test. */
-    void runs(String id, @Nullable String classPath) {
+    void setClassPath(String id, @Nullable String classPath) {
         if (classPath == null) {
             classPaths.remove(id);
         } else {
@@ -202,12 +202,12 @@ final class Nodes implements AutoCloseable {
     }
 
     /** Enables dynamic membership. Call before the first start. */
-    void letComeAndGo() {
+    void enableDynamicMembership() {
         comeAndGo = true;
         members().forEach(id -> set(id, "members.voters", "3"));
     }
 
-    boolean comeAndGo() {
+    boolean hasDynamicMembership() {
         return comeAndGo;
     }
 

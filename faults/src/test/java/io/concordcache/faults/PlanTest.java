@@ -37,7 +37,7 @@ class PlanTest {
     }
 
     @Test
-    void stopsAreLongNowAndThenAndNothingElseIs() {
+    void onlyPausesAreOccasionallyLong() {
         List<Fault> faults = faults(1, 2_000);
         assertThat(faults).allMatch(fault -> fault.lengthMillis() >= 200 && fault.restMillis() >= 200);
         assertThat(faults)
@@ -63,7 +63,7 @@ class PlanTest {
     }
 
     @Test
-    void whatLivesLongIsNotKilledInASoak() {
+    void aSoakRunRestartsNoProcess() {
         assertThat(EnumSet.copyOf(Mode.SOAK.kinds()))
                 .contains(Fault.Kind.STOP_LEADER)
                 .doesNotContain(Fault.Kind.KILL_ALL, Fault.Kind.REPLACE);
@@ -71,7 +71,7 @@ class PlanTest {
     }
 
     @Test
-    void whatTakesLongIsNotInAShortRun() {
+    void aQuickRunOmitsSlowFaults() {
         assertThat(Mode.QUICK.kinds())
                 .doesNotContain(Fault.Kind.LIMITS, Fault.Kind.NARROW, Fault.Kind.AWAY_AND_DISK)
                 .contains(Fault.Kind.KILL_ALL, Fault.Kind.LAG)
@@ -79,7 +79,7 @@ class PlanTest {
     }
 
     @Test
-    void runsWhoseSeedsCountUpHaveEachReadLease() {
+    void consecutiveSeedsCoverAllReadLeases() {
         assertThat(LongStream.range(4_711, 4_714).mapToObj(ReadLease::of))
                 .containsExactlyInAnyOrder(ReadLease.values());
         assertThat(ReadLease.of(-1)).isEqualTo(ReadLease.of(2));

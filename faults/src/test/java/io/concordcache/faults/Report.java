@@ -233,7 +233,7 @@ record Report(
         text.append("| fault | description | count | recovery p50 | p99 | max |\n|---|---|--:|--:|--:|--:|\n");
         byKind().forEach((kind, of) -> {
             long[] recovery = recoveries(of);
-            text.append("| `").append(kind).append("` | ").append(says(kind)).append(" | ");
+            text.append("| `").append(kind).append("` | ").append(description(kind)).append(" | ");
             text.append(of.size())
                     .append(" | ")
                     .append(percentile(recovery, 0.5))
@@ -297,12 +297,12 @@ record Report(
         return byKind;
     }
 
-    private static String says(String kind) {
+    private static String description(String kind) {
         return Arrays.stream(Fault.Kind.values())
                 .filter(each -> each.text().equals(kind))
                 .findFirst()
                 .orElseThrow()
-                .says();
+                .description();
     }
 
     private static void row(StringBuilder text, String what, String value) {

@@ -15,7 +15,7 @@ class ReportTest {
             String kind = i % 2 == 0 ? "kill-leader" : "cut-in";
             faults.add(new Report.Injected(seed, i, kind, "m1", i * 100L, i * 100L + 50, i * 101L + 50, ""));
         }
-        Growths growths = new Growths();
+        GrowthTracker growths = new GrowthTracker();
         for (int second = 0; second < 100; second++) {
             growths.add("m1", "threads", second, 20 + second % 2);
             growths.add("m1", "resident", second, 1_000 + 2 * Math.min(second, 50));
@@ -63,7 +63,7 @@ class ReportTest {
     }
 
     @Test
-    void severalAreOne() {
+    void mergesReports() {
         Report both = report(7).and(report(8, anomaly()));
         assertThat(both.faults()).hasSize(200);
         assertThat(both.operations().all()).isEqualTo(2_150);
@@ -86,8 +86,8 @@ class ReportTest {
         assertThat(growth.get(1).perHour()).isBetween(-10.0, 10.0);
     }
 
-    private static Counts counts() {
-        Counts counts = new Counts(0);
+    private static OperationCounts counts() {
+        OperationCounts counts = new OperationCounts(0);
         for (int i = 0; i < 500; i++) {
             long at = i * 40_000_000L;
             counts.add("m1", Op.begun("s", Op.Kind.GET, "s0.1", at).ended(at + 1, Op.Outcome.OK));
@@ -99,9 +99,9 @@ class ReportTest {
     }
 
     @Test
-    void theTimelineIsOnePageThatNeedsNothingElse() {
+    void theTimelineIsSelfContained() {
         String page = Timeline.html(
-                report(7, anomaly()), counts(), List.of(new Timeline.Lead(100, "m1"), new Timeline.Lead(9_000, "m1")));
+                report(7, anomaly()), counts(), List.of(new Timeline.LeaderChange(100, "m1"), new Timeline.LeaderChange(9_000, "m1")));
         assertThat(page).startsWith("<!doctype html>").endsWith("</html>\n").doesNotContain("http");
         assertThat(page)
                 .contains("prefers-color-scheme: dark")

@@ -86,10 +86,10 @@ final class Run {
     private final Settings settings;
     private final PrintStream out;
     private final long base = System.nanoTime();
-    private final Counts counts = new Counts(base);
-    private final Growths growths = new Growths();
+    private final OperationCounts counts = new OperationCounts(base);
+    private final GrowthTracker growths = new GrowthTracker();
     private final List<Report.Injected> faults = new ArrayList<>();
-    private final List<Timeline.Lead> leads = new CopyOnWriteArrayList<>();
+    private final List<Timeline.LeaderChange> leads = new CopyOnWriteArrayList<>();
     private final List<Anomaly> anomalies = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Nodes nodes;
@@ -125,7 +125,7 @@ final class Run {
         }
         nodes.members().forEach(id -> nodes.set(id, "read-lease", settings.lease.text()));
         if (settings.kinds.contains(Fault.Kind.SCALE)) {
-            nodes.letComeAndGo();
+            nodes.enableDynamicMembership();
         }
         this.applications = new Applications(nodes, settings.seed, settings.output.resolve("logs"), work);
         this.judge = new Judge(nodes.journals(), settings.output.resolve("evidence"), base, counts);
@@ -140,7 +140,7 @@ final class Run {
         try {
             run.run();
         } finally {
-            run.keep();
+            run.saveEvidence();
             run.close();
             Runtime.getRuntime().removeShutdownHook(end);
         }
@@ -165,12 +165,12 @@ final class Run {
         ScheduledExecutorService looking = Executors.newSingleThreadScheduledExecutor();
         try {
             start();
-            var unused = looking.scheduleWithFixedDelay(this::lookWhoLeads, 0, 1, TimeUnit.SECONDS);
+            var unused = looking.scheduleWithFixedDelay(this::recordLeader, 0, 1, TimeUnit.SECONDS);
             inject();
             end();
-        } catch (Injector.WrongException e) {
+        } catch (Injector.ViolationException e) {
             wrong("wrong", "", e.getMessage());
-            noteThreads();
+            dumpThreads();
         } finally {
             looking.shutdownNow();
             threads.shutdownNow();
@@ -214,7 +214,7 @@ final class Run {
     }
 
     /** Requests a thread dump from each process, to diagnose hangs. */
-    private void noteThreads() {
+    private void dumpThreads() {
         nodes.all().stream()
                 .filter(nodes::isAlive)
                 .map(id -> nodes.begin(id, "threads"))
@@ -226,18 +226,18 @@ final class Run {
     private void startAll(List<String> ids) {
         List<CompletableFuture<String>> ups = ids.stream().map(nodes::start).toList();
         for (int i = 0; i < ids.size(); i++) {
-            String said = Injector.said(ups.get(i));
+            String said = Injector.startResult(ups.get(i));
             if (!said.equals("up")) {
-                throw new Injector.WrongException(ids.get(i) + " did not start: " + said);
+                throw new Injector.ViolationException(ids.get(i) + " did not start: " + said);
             }
         }
     }
 
-    private void lookWhoLeads() {
+    private void recordLeader() {
         Nodes.Leader leader = nodes.leader();
         if (leader != null && leader.term() > lastTerm) {
             lastTerm = leader.term();
-            leads.add(new Timeline.Lead(millis(System.nanoTime()), leader.id()));
+            leads.add(new Timeline.LeaderChange(millis(System.nanoTime()), leader.id()));
         }
     }
 
@@ -255,8 +255,8 @@ final class Run {
             Injector.Injected injected;
             try {
                 injected = injector.inject(fault, target -> began[0] = System.nanoTime());
-            } catch (Injector.WrongException e) {
-                throw new Injector.WrongException(fault + ": " + e.getMessage());
+            } catch (Injector.ViolationException e) {
+                throw new Injector.ViolationException(fault + ": " + e.getMessage());
             }
             long recovered = awaitRecovery(fault);
             faults.add(new Report.Injected(
@@ -306,7 +306,7 @@ final class Run {
                 .filter(said -> !said.isEmpty())
                 .collect(Collectors.joining("; "));
         if (!late.isEmpty()) {
-            throw new Injector.WrongException("not recovered " + RECOVERY_SECONDS + " s after " + fault + ": " + late);
+            throw new Injector.ViolationException("not recovered " + RECOVERY_SECONDS + " s after " + fault + ": " + late);
         }
         return System.nanoTime();
     }
@@ -340,12 +340,12 @@ final class Run {
     private void destroyOld() {
         long generation = Keys.generation(base, System.nanoTime()) - 2 * Keys.GENERATIONS_PER_EPOCH;
         for (long old = destroyedGeneration + 1; old < generation; old++) {
-            destroy(Mix.Group.MANY.letter() + "-" + old);
+            destroy(OperationMix.Group.MANY.letter() + "-" + old);
             destroyedGeneration = old;
         }
         for (long old = destroyedEpoch + 1; old < Keys.epoch(generation); old++) {
-            for (Mix.Group group : Mix.Group.values()) {
-                if (group != Mix.Group.MANY) {
+            for (OperationMix.Group group : OperationMix.Group.values()) {
+                if (group != OperationMix.Group.MANY) {
                     destroy(group.letter() + "-" + old);
                 }
             }
@@ -383,7 +383,7 @@ final class Run {
         }
         awaitEqual();
         for (String id : nodes.all()) {
-            awaitHeard(id);
+            awaitListeners(id);
         }
     }
 
@@ -404,7 +404,7 @@ final class Run {
         wrong("wrong", "state", "replicas still differ after " + EQUAL_SECONDS + " s: " + states);
     }
 
-    private void awaitHeard(String id) {
+    private void awaitListeners(String id) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(RECOVERY_SECONDS);
         String said;
         do {
@@ -420,7 +420,7 @@ final class Run {
         wrong("wrong", "listener of " + id, said);
     }
 
-    private void keep() throws IOException {
+    private void saveEvidence() throws IOException {
         if (!anomalies.isEmpty()) {
             Path small = Files.createDirectories(settings.output.resolve("evidence"));
             Commands.run("cp", "-r", nodes.disk(nodes.smallDisk()).toString(), small.toString());

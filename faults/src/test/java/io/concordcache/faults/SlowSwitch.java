@@ -51,7 +51,7 @@ final class SlowSwitch {
         this.network = network;
         this.hosts = List.copyOf(hosts);
         Path program = FailingDisk.resource("links.py", directory);
-        List<String> command = new ArrayList<>(network.inTheMiddle());
+        List<String> command = new ArrayList<>(network.inBridgeNamespace());
         command.addAll(List.of("python3", program.toString(), String.valueOf(seed)));
         command.add(hosts.stream().map(SlowSwitch::port).collect(Collectors.joining(",")));
         links.forEach(link -> command.add(link.word()));
@@ -62,7 +62,7 @@ final class SlowSwitch {
         if (!"up".equals(line())) {
             throw new IllegalStateException("the switch did not start: " + String.join(" ", command));
         }
-        hosts.forEach(host -> network.passOn(host, false));
+        hosts.forEach(host -> network.setBridged(host, false));
     }
 
     private static String port(int host) {
@@ -80,7 +80,7 @@ final class SlowSwitch {
         if (!process.isAlive()) {
             throw new IllegalStateException("the switch exited unexpectedly");
         }
-        hosts.forEach(host -> network.passOn(host, true));
+        hosts.forEach(host -> network.setBridged(host, true));
         process.getOutputStream().close();
         String counts = line();
         process.onExit().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();

@@ -124,8 +124,8 @@ final class StaleLoadRun implements AutoCloseable {
                 said[0] = nodes.ask(id, command);
                 return said[0].equals(expected) ? expected : null;
             });
-        } catch (Injector.WrongException e) {
-            throw new Injector.WrongException(e.getMessage() + "; it said: " + said[0]);
+        } catch (Injector.ViolationException e) {
+            throw new Injector.ViolationException(e.getMessage() + "; it said: " + said[0]);
         }
     }
 

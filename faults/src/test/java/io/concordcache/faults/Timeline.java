@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  */
 final class Timeline {
     /** A leader change; {@code leader} is null if unknown. */
-    record Lead(long atMillis, String leader) {}
+    record LeaderChange(long atMillis, String leader) {}
 
     private static final int LEFT = 72;
     private static final int WIDTH = 1_200;
@@ -27,19 +27,19 @@ final class Timeline {
     private static final int CHARACTER = 6;
 
     private final Report report;
-    private final Counts counts;
-    private final List<Lead> leads;
+    private final OperationCounts counts;
+    private final List<LeaderChange> leads;
     private final long seconds;
     private final StringBuilder svg = new StringBuilder();
 
-    private Timeline(Report report, Counts counts, List<Lead> leads) {
+    private Timeline(Report report, OperationCounts counts, List<LeaderChange> leads) {
         this.report = report;
         this.counts = counts;
         this.leads = leads;
         this.seconds = Math.max(1, (long) Math.ceil(report.seconds()));
     }
 
-    static String html(Report report, Counts counts, List<Lead> leads) {
+    static String html(Report report, OperationCounts counts, List<LeaderChange> leads) {
         return new Timeline(report, counts, leads).page();
     }
 
@@ -128,7 +128,7 @@ final class Timeline {
     }
 
     private void leads() {
-        for (Lead lead : leads) {
+        for (LeaderChange lead : leads) {
             double at = x(lead.atMillis() / 1e3);
             int lane = counts.processes().indexOf(lead.leader());
             if (lane >= 0) {

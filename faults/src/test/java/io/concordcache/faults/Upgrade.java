@@ -43,7 +43,7 @@ final class Upgrade {
     private final long millis;
     private final int rate;
     private final long base = System.nanoTime();
-    private final Counts counts = new Counts(base);
+    private final OperationCounts counts = new OperationCounts(base);
     private final Set<String> old = new HashSet<>();
     private final Nodes nodes;
     private final Judge judge;
@@ -93,7 +93,7 @@ final class Upgrade {
         Runtime.getRuntime().addShutdownHook(end);
         try {
             steps();
-        } catch (Injector.WrongException | IllegalStateException e) {
+        } catch (Injector.ViolationException | IllegalStateException e) {
             wrong(e.getMessage());
         } finally {
             nodes.killAll();
@@ -201,7 +201,7 @@ final class Upgrade {
     private void checkFinalizeIsRefused() {
         try {
             Commands.run(commandLine("current", "upgrade", "finalize", "--yes"));
-            throw new Injector.WrongException("finalized although a member runs the previous release");
+            throw new Injector.ViolationException("finalized although a member runs the previous release");
         } catch (IllegalStateException e) {
             String said = e.getMessage().substring(e.getMessage().indexOf(": ") + 2);
             System.out.println("finalize is refused: " + said);
@@ -216,12 +216,12 @@ final class Upgrade {
         String unused = nodes.ask(id, "stop");
         nodes.end(id);
         use(id, true);
-        String said = Injector.said(nodes.start(id));
+        String said = Injector.startResult(nodes.start(id));
         System.out.println(id + " was rolled back too late: " + said);
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         while (said.equals("up") && nodes.isAlive(id) && System.nanoTime() - end < 0) {
             if (said(id, "probe").equals("ok") || said(id, "fill 1 1").equals("ok")) {
-                throw new Injector.WrongException(id + " serves at a feature level that its release lacks");
+                throw new Injector.ViolationException(id + " serves at a feature level that its release lacks");
             }
         }
         await(
@@ -266,7 +266,7 @@ final class Upgrade {
     }
 
     private void use(String id, boolean ofPrevious) {
-        nodes.runs(id, ofPrevious ? previous : null);
+        nodes.setClassPath(id, ofPrevious ? previous : null);
         if (ofPrevious) {
             old.add(id);
         } else {
@@ -281,9 +281,9 @@ final class Upgrade {
     private void start(List<String> ids) {
         List<CompletableFuture<String>> ups = ids.stream().map(nodes::start).toList();
         for (int i = 0; i < ids.size(); i++) {
-            String said = Injector.said(ups.get(i));
+            String said = Injector.startResult(ups.get(i));
             if (!said.equals("up")) {
-                throw new Injector.WrongException(ids.get(i) + " did not start: " + said);
+                throw new Injector.ViolationException(ids.get(i) + " did not start: " + said);
             }
         }
     }
@@ -309,7 +309,7 @@ final class Upgrade {
                 counts.total().answered() - before,
                 name);
         if (!judge.findings().isEmpty()) {
-            throw new Injector.WrongException("the history check failed");
+            throw new Injector.ViolationException("the history check failed");
         }
         awaitLevel();
     }
@@ -323,7 +323,7 @@ final class Upgrade {
             }
             Injector.pause(100);
         } while (System.nanoTime() - deadline < 0);
-        throw new Injector.WrongException("timed out after " + RECOVERY_SECONDS + " s: " + what);
+        throw new Injector.ViolationException("timed out after " + RECOVERY_SECONDS + " s: " + what);
     }
 
     private void lead(String id) {
@@ -335,7 +335,7 @@ final class Upgrade {
                 return;
             }
         } while (System.nanoTime() - deadline < 0);
-        throw new Injector.WrongException(id + " did not become leader");
+        throw new Injector.ViolationException(id + " did not become leader");
     }
 
     private void restart(String id, boolean toPrevious, boolean kill) {

@@ -36,7 +36,7 @@ import java.util.function.Supplier;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
 
-/** Executes the operations of a {@link Mix} sequentially at a fixed rate, and records them in a {@link Journal}. */
+/** Executes the operations of a {@link OperationMix} sequentially at a fixed rate, and records them in a {@link Journal}. */
 final class Worker implements Runnable {
     /** The staleness bound of near-cache entries, which the checker also uses. */
     static final Duration COPY_AGE = Duration.ofSeconds(1);
@@ -52,7 +52,7 @@ final class Worker implements Runnable {
     private static final int CLEARS = 3;
 
     /** The state shared by all workers of a process. */
-    record Place(Caches caches, Keys keys, boolean isClient, Path journals, long pauseNanos) {
+    record Context(Caches caches, Keys keys, boolean isClient, Path journals, long pauseNanos) {
         CacheStore store() {
             return caches.store();
         }
@@ -65,8 +65,8 @@ final class Worker implements Runnable {
     private boolean readsCopies;
 
     private final String session;
-    private final Place place;
-    private final Mix mix;
+    private final Context place;
+    private final OperationMix mix;
     private final Map<Long, EntryReader> readers = new HashMap<>();
     private final Map<Bytes, Remembered> remembered = new HashMap<>();
     private Journal journal;
@@ -77,7 +77,7 @@ final class Worker implements Runnable {
     private String padding = "";
     private volatile boolean ends;
 
-    Worker(String session, Place place, Mix mix) {
+    Worker(String session, Context place, OperationMix mix) {
         this.session = session;
         this.place = place;
         this.mix = mix;
@@ -104,7 +104,7 @@ final class Worker implements Runnable {
             }
             // Do not catch up on missed operations: a burst after a fault would distort the recovery.
             next = Math.max(next + place.pauseNanos, now - place.pauseNanos);
-            turn(now);
+            advanceGeneration(now);
             step(mix.next());
         }
         close();
@@ -118,12 +118,12 @@ final class Worker implements Runnable {
     // One-off tasks during faults
 
     /** Reads every key that may have been written since this time; returns {@code ok}, or names the key that failed. */
-    String recall(long sinceNanos) {
-        for (Mix.Group group : List.of(Mix.Group.SINGLE, Mix.Group.NEAR, Mix.Group.LARGE)) {
+    String readWrittenSince(long sinceNanos) {
+        for (OperationMix.Group group : List.of(OperationMix.Group.SINGLE, OperationMix.Group.NEAR, OperationMix.Group.LARGE)) {
             for (Key key : place.keys.since(group, sinceNanos, System.nanoTime())) {
                 try {
                     read(key, ReadLevel.LINEARIZABLE);
-                } catch (NotNow e) {
+                } catch (StepAbortedException e) {
                     return "not read: " + key.name();
                 }
             }
@@ -138,12 +138,12 @@ final class Worker implements Runnable {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         int done = 0;
         for (long now = System.nanoTime(); now - end < 0; now = System.nanoTime()) {
-            List<Key> keys = place.keys.since(Mix.Group.SINGLE, now - MOMENT_NANOS, now);
+            List<Key> keys = place.keys.since(OperationMix.Group.SINGLE, now - MOMENT_NANOS, now);
             for (int i = first; i < keys.size(); i += step) {
                 try {
                     read(keys.get(i), ReadLevel.LINEARIZABLE);
                     done++;
-                } catch (NotNow e) {
+                } catch (StepAbortedException e) {
                     // it is in the journal
                 }
                 LockSupport.parkNanos(READ_PAUSE_NANOS);
@@ -157,19 +157,19 @@ final class Worker implements Runnable {
         padding = PADDING + "x".repeat(size);
         int done = 0;
         for (int i = 0; i < count; i++) {
-            Key key = place.keys.take(Mix.Group.LARGE, i % Mix.Group.LARGE.slots(), System.nanoTime());
+            Key key = place.keys.take(OperationMix.Group.LARGE, i % OperationMix.Group.LARGE.slots(), System.nanoTime());
             try {
                 put(key, Condition.ANY, Op.Kind.PUT, Command.Returning.NOTHING, 0);
                 read(key, ReadLevel.LINEARIZABLE);
                 done++;
-            } catch (NotNow e) {
+            } catch (StepAbortedException e) {
                 // it is in the journal
             }
         }
         return "ok " + done;
     }
 
-    private void turn(long now) {
+    private void advanceGeneration(long now) {
         long is = place.keys.generation(now);
         if (is != generation) {
             generation = is;
@@ -184,7 +184,7 @@ final class Worker implements Runnable {
         }
     }
 
-    private void step(Mix.Step step) {
+    private void step(OperationMix.Step step) {
         long now = System.nanoTime();
         Key key = place.keys.take(step.action().group(), step.slot(), now);
         try {
@@ -209,21 +209,21 @@ final class Worker implements Runnable {
                 case JCACHE_REPLACE -> jcacheReplace(key);
                 case JCACHE_INVOKE -> jcacheInvoke(key);
             }
-        } catch (NotNow e) {
+        } catch (StepAbortedException e) {
             // it is in the journal
         }
     }
 
     /** Aborts a step whose call failed. */
-    private static final class NotNow extends RuntimeException {
+    private static final class StepAbortedException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        NotNow() {
+        StepAbortedException() {
             super(null, null, false, false);
         }
     }
 
-    /** Returns a call's result, or records its failure and throws {@link NotNow}. */
+    /** Returns a call's result, or records its failure and throws {@link StepAbortedException}. */
     private <T> T call(long began, Supplier<T> asked, Consumer<Long> ifUnknown) {
         try {
             return asked.get();
@@ -234,15 +234,15 @@ final class Worker implements Runnable {
         } catch (RequestRejectedException | CacheRejectedException e) {
             journal.notDone(began, System.nanoTime());
             if (padding.isEmpty() || !isTooLarge(e)) { // members may have different size limits
-                journal.wrong("rejected: " + e.getMessage());
+                journal.violation("rejected: " + e.getMessage());
             }
         } catch (StoreException e) {
             throw new IllegalStateException(e); // no other subclasses exist
         } catch (RuntimeException e) {
             ifUnknown.accept(System.nanoTime());
-            journal.wrong("unexpected exception: " + e + " at " + e.getStackTrace()[0]);
+            journal.violation("unexpected exception: " + e + " at " + e.getStackTrace()[0]);
         }
-        throw new NotNow();
+        throw new StepAbortedException();
     }
 
     private static boolean isTooLarge(RuntimeException e) {
@@ -262,7 +262,7 @@ final class Worker implements Runnable {
                 id -> place.store()
                         .reader(
                                 id,
-                                place.isClient && key.group() == Mix.Group.NEAR
+                                place.isClient && key.group() == OperationMix.Group.NEAR
                                         ? new NearBounds(COPIES, COPY_AGE)
                                         : null));
     }
@@ -276,7 +276,7 @@ final class Worker implements Runnable {
     }
 
     /** Returns a value without its padding. */
-    private static String said(Bytes value) {
+    private static String withoutPadding(Bytes value) {
         String text = text(value);
         int end = text.indexOf(PADDING);
         return end < 0 ? text : text.substring(0, end);
@@ -289,7 +289,7 @@ final class Worker implements Runnable {
     // Reads
 
     private Op found(Op read, @Nullable Entry entry) {
-        Op ended = read.ended(System.nanoTime(), Op.Outcome.OK).with("found", entry == null ? "" : said(entry.value()));
+        Op ended = read.ended(System.nanoTime(), Op.Outcome.OK).with("found", entry == null ? "" : withoutPadding(entry.value()));
         return entry == null ? ended : ended.with("version", entry.version());
     }
 
@@ -365,8 +365,8 @@ final class Worker implements Runnable {
         long began = ops.get(0).began();
         if (outcome.status() == Outcome.Status.LOCKED || outcome.status() == Outcome.Status.NO_CACHE) {
             journal.notDone(began, System.nanoTime());
-            journal.wrong("nothing is locked or destroyed, but the status was " + outcome.status() + ": " + ops.get(0));
-            throw new NotNow();
+            journal.violation("nothing is locked or destroyed, but the status was " + outcome.status() + ": " + ops.get(0));
+            throw new StepAbortedException();
         }
         return outcome;
     }
@@ -390,7 +390,7 @@ final class Worker implements Runnable {
         }
         if (returning == Command.Returning.VALUE_BEFORE) {
             Bytes before = outcome.beforeValue();
-            ended = ended.with("found", before == null ? "" : said(before));
+            ended = ended.with("found", before == null ? "" : withoutPadding(before));
         }
         journal.done(List.of(ended));
     }

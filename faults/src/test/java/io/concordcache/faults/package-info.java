@@ -1,7 +1,7 @@
 /**
  * Injects faults into real members and clients, and checks their histories.
  *
- * <p>A {@link io.concordcache.faults.Plan} generates the faults and a {@link io.concordcache.faults.Mix} the
+ * <p>A {@link io.concordcache.faults.Plan} generates the faults and a {@link io.concordcache.faults.OperationMix} the
  * operations, both from a seed. Members and clients are processes in network namespaces
  * ({@link io.concordcache.faults.Nodes}). Each {@link io.concordcache.faults.Worker} thread records its requests and
  * responses in a {@link io.concordcache.faults.Journal}, and the {@link io.concordcache.faults.Judge} passes these to

@@ -83,7 +83,7 @@ public final class Load {
         }
     }
 
-    Done run() throws Exception {
+    TaskResult run() throws Exception {
         int batch = task.work() == Work.GET && isFast() ? Work.BATCH : 1;
         CyclicBarrier start = new CyclicBarrier(task.threads() + 1);
         ExecutorService pool = Executors.newFixedThreadPool(task.threads());
@@ -106,7 +106,7 @@ public final class Load {
                 latencies.add(done.latencies);
                 operations += done.operations;
             }
-            return new Done(operations, System.nanoTime() - from, batch, latencies);
+            return new TaskResult(operations, System.nanoTime() - from, batch, latencies);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;
         } finally {

@@ -99,7 +99,7 @@ public final class MemberMain {
                         .run(cache(ValueType.STRING))
                         .toLine();
             case "put" ->
-                Again.of(line.substring("put ".length()))
+                RepeatedPut.of(line.substring("put ".length()))
                         .run(cache(ValueType.STRING))
                         .toLine();
             case "hold" -> {

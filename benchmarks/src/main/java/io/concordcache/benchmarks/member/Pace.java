@@ -62,12 +62,12 @@ public record Pace(int valueBytes, int perSecond, long millis) {
         }
     }
 
-    private static Done done(Histogram latencies, long nanos) {
-        return new Done(latencies.getTotalCount(), nanos, 1, latencies);
+    private static TaskResult done(Histogram latencies, long nanos) {
+        return new TaskResult(latencies.getTotalCount(), nanos, 1, latencies);
     }
 
     /** The results of the puts and the gets. */
-    public record Result(Done puts, Done gets) {
+    public record Result(TaskResult puts, TaskResult gets) {
         private static final String AND = " and ";
 
         String toLine() {
@@ -76,7 +76,7 @@ public record Pace(int valueBytes, int perSecond, long millis) {
 
         public static Result of(String line) {
             String[] parts = line.split(AND, -1);
-            return new Result(Done.of(parts[0]), Done.of(parts[1]));
+            return new Result(TaskResult.of(parts[0]), TaskResult.of(parts[1]));
         }
     }
 }

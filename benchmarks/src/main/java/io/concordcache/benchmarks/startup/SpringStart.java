@@ -29,15 +29,15 @@ final class SpringStart {
     private static final String APPLICATION = "io.concordcache.examples.spring.Application";
 
     /** @param without name prefixes of the jars to remove from the class path */
-    private record Way(String name, List<String> without, boolean cachesEntities) {}
+    private record Variant(String name, List<String> without, boolean cachesEntities) {}
 
-    private static final List<Way> WAYS = List.of(
-            new Way(
+    private static final List<Variant> WAYS = List.of(
+            new Variant(
                     "without the starter",
                     List.of("concord-", "ratis-", "cache-api-", "caffeine-", "snakeyaml-engine-", "spring-session-"),
                     false),
-            new Way("with the starter: caches, health, metrics", List.of("spring-session-"), false),
-            new Way("also Hibernate's cache and Spring Session", List.of(), true));
+            new Variant("with the starter: caches, health, metrics", List.of("spring-session-"), false),
+            new Variant("also Hibernate's cache and Spring Session", List.of(), true));
 
     private SpringStart() {}
 
@@ -73,7 +73,7 @@ final class SpringStart {
     }
 
     /** Returns the startup time in nanoseconds. */
-    private static long start(String classPath, Way way) throws IOException, InterruptedException {
+    private static long start(String classPath, Variant way) throws IOException, InterruptedException {
         String jars = Stream.of(classPath.split(File.pathSeparator, -1))
                 .filter(jar -> way.without.stream().noneMatch(new File(jar).getName()::startsWith))
                 .collect(Collectors.joining(File.pathSeparator));

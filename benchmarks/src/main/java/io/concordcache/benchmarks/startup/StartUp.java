@@ -29,8 +29,8 @@ final class StartUp {
     private static final double NANOS_PER_SECOND = 1e9;
 
     /** A set of JVM options and the times measured with it. */
-    private record Way(String name, List<String> options, List<Double> seconds) {
-        Way(String name, List<String> options) {
+    private record Variant(String name, List<String> options, List<Double> seconds) {
+        Variant(String name, List<String> options) {
             this(name, options, new ArrayList<>());
         }
     }
@@ -46,17 +46,17 @@ final class StartUp {
         Path archive = Files.createDirectories(Path.of(args[2])).resolve("classes.jsa");
         Files.deleteIfExists(archive);
         var unused = startUp.run(List.of("-XX:ArchiveClassesAtExit=" + archive));
-        List<Way> ways = List.of(
-                new Way("JVM defaults", List.of()),
-                new Way(
+        List<Variant> ways = List.of(
+                new Variant("JVM defaults", List.of()),
+                new Variant(
                         "with a CDS archive (`-XX:SharedArchiveFile`)",
                         List.of("-XX:SharedArchiveFile=" + archive)),
-                new Way(
+                new Variant(
                         "with a CDS archive and C1 only (`-XX:TieredStopAtLevel=1`)",
                         List.of("-XX:SharedArchiveFile=" + archive, "-XX:TieredStopAtLevel=1")),
-                new Way("CDS disabled (`-Xshare:off`)", List.of("-Xshare:off")));
+                new Variant("CDS disabled (`-Xshare:off`)", List.of("-Xshare:off")));
         for (int run = 0; run < RUNS; run++) {
-            for (Way way : ways) { // interleaved, so that background load affects all variants
+            for (Variant way : ways) { // interleaved, so that background load affects all variants
                 way.seconds.add(startUp.run(way.options));
             }
         }
@@ -69,7 +69,7 @@ final class StartUp {
         startUp.printTree(Path.of(args[1]));
     }
 
-    private static List<Figure> figures(Way way) {
+    private static List<Figure> figures(Variant way) {
         double[] sorted = way.seconds.stream()
                 .mapToDouble(seconds -> seconds * NANOS_PER_SECOND)
                 .sorted()

@@ -62,7 +62,7 @@ class CrowdTest {
     }
 
     @Test
-    void theNextOnesReadSoThatTheyHoldCopies() throws Exception {
+    void clientsReadRoundRobin() throws Exception {
         Crowd crowd = new Crowd();
         crowd.start(new Seat(0, List.of(1), List.of(2), Path.of("")));
         Entries unused = crowd.open(ValueType.STRING);

@@ -36,22 +36,22 @@ class LoadTest {
         }
     }
 
-    private Done run(Work work, int threads) throws Exception {
+    private TaskResult run(Work work, int threads) throws Exception {
         return new Load(seen, new Task(work, ValueType.STRING, 10, KEYS, threads, 20)).run();
     }
 
     @Test
     void eachKeyIsReadBeforeOneIsReadAgain() throws Exception {
         assertThat(run(Work.GET_NEXT, 1).operations()).isEqualTo(seen.gets.size());
-        Done unused = run(Work.GET_NEXT, 1); // continues where the previous run stopped
+        TaskResult unused = run(Work.GET_NEXT, 1); // continues where the previous run stopped
         int each = KEYS - Work.UNREAD;
         assertThat(seen.gets).hasSizeGreaterThan(each);
         assertThat(new HashSet<>(seen.gets.subList(0, each))).hasSize(each);
     }
 
     @Test
-    void whatIsPutIsNotRead() throws Exception {
-        Done done = run(Work.PUT_UNREAD, 1);
+    void writtenKeysAreNotRead() throws Exception {
+        TaskResult done = run(Work.PUT_UNREAD, 1);
         assertThat(done.operations()).isEqualTo(seen.puts.size());
         assertThat(done.latencies().getTotalCount()).isEqualTo(seen.puts.size());
         assertThat(seen.gets)
@@ -64,10 +64,10 @@ class LoadTest {
 
     @Test
     void oneKeyIsPutAgainAndAgain() throws Exception {
-        assertThat(Again.of(new Again("k", 10, 0).toLine()).run(seen).operations())
+        assertThat(RepeatedPut.of(new RepeatedPut("k", 10, 0).toLine()).run(seen).operations())
                 .isEqualTo(1);
         assertThat(seen.puts).containsExactly("k");
-        Done done = new Again("k", 10, 5).run(seen);
+        TaskResult done = new RepeatedPut("k", 10, 5).run(seen);
         assertThat(done.nanos()).isGreaterThanOrEqualTo(5_000_000);
         assertThat(seen.puts).hasSize((int) done.operations() + 1).containsOnly("k");
     }

@@ -14,7 +14,12 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
-/** Exposes a store as a {@link StoreMXBean} in the platform MBean server. */
+/**
+ * Exposes a store as a {@link StoreMXBean} in the platform MBean server.
+ *
+ * @deprecated Internal to Concord; not for use by applications.
+ */
+@Deprecated(since = "0.3.0")
 public final class StoreBean implements StoreMXBean {
     private static final String CLIENT = "client";
 

@@ -139,19 +139,19 @@ class FaultsIT extends FaultsFixture {
     }
 
     @Test
-    void aLeaderThatIsCutOffServesNothingStale() {
+    void aPartitionedLeaderServesNothingStale() {
         assertThat(readOnCutOffLeader("LINEARIZABLE", Integer.getInteger("concord.faults.cuts", 2)))
                 .isEmpty();
     }
 
     /** Canary: {@code SESSION} reads skip the read barrier. */
     @Test
-    void withoutTheBarrierItWould() {
+    void withoutTheReadBarrierStaleReadsAreDetected() {
         assertThat(readOnCutOffLeader("SESSION", 1)).isNotEmpty();
     }
 
     @Test
-    void whoIsCutOffSaysSoInTimeAndComesBack() {
+    void aPartitionedMemberFailsWithinTheTimeoutAndRecovers() {
         String cutOff = cluster.others(cluster.leader()).get(0);
         await().atMost(PATIENCE).until(() -> cluster.node(cutOff).ask("put k 1").equals("HELD"));
         network.cut(cutOff);
@@ -212,7 +212,7 @@ class FaultsIT extends FaultsFixture {
 
     @Test
     @Tag("long")
-    void aLeaderThatSleptRejoinsAndServesNothingStale() throws Exception {
+    void aPausedLeaderRejoinsAndServesNothingStale() throws Exception {
         int seconds = Integer.getInteger("concord.faults.pause", 4);
         String sleeper = cluster.leader();
         String writer = cluster.others(sleeper).get(0);

@@ -170,7 +170,7 @@ class LeaseFaultsIT extends FaultsFixture {
 
     /** Canary: a paused member reads its replica without a lease. */
     @Test
-    void withoutALeaseTheyWouldNotBe() throws Exception {
+    void withoutALeaseStaleReadsAreDetected() throws Exception {
         History history = new History();
         history.begin("EVENTUAL");
         pause(1000);

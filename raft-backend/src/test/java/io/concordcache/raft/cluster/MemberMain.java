@@ -203,13 +203,13 @@ final class MemberMain {
     }
 
     /** Caches one key like a near cache: the entry is reused while its revision is valid. */
-    private static final class Remembering {
+    private static final class CachedRead {
         private final EntryReader reader;
         private final Bytes key;
         private long revision = EntryReader.NO_REVISION;
         private Entry entry;
 
-        Remembering(EntryReader reader, Bytes key) {
+        CachedRead(EntryReader reader, Bytes key) {
             this.reader = reader;
             this.key = key;
         }
@@ -227,11 +227,11 @@ final class MemberMain {
     /** Reads the keys in turn for this duration; returns a {@link Register} for each. */
     private String reads(String[] keys, long millis, ReadLevel level) {
         Register[] registers = new Register[keys.length];
-        Remembering[] remembered = new Remembering[keys.length];
+        CachedRead[] remembered = new CachedRead[keys.length];
         EntryReader reader = store.reader(cache(), null);
         for (int i = 0; i < keys.length; i++) {
             registers[i] = new Register();
-            remembered[i] = new Remembering(reader, bytes(keys[i]));
+            remembered[i] = new CachedRead(reader, bytes(keys[i]));
         }
         long end = System.nanoTime() + millis * 1_000_000;
         while (System.nanoTime() < end) {

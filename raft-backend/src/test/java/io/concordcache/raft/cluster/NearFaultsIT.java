@@ -108,14 +108,14 @@ class NearFaultsIT extends FaultsFixture {
     }
 
     @Test
-    void aClientThatIsCutOffServesNoCopyBeyondItsBound() throws Exception {
+    void aPartitionedClientKeepsTheStalenessBound() throws Exception {
         assertThat(cluster.startAndWait("client", "m4", members)).isEqualTo("up");
         assertThat(agesOfCopies("m4", "m4", "m1", BOUND_MILLIS)).allMatch(age -> age <= BOUND_MILLIS);
     }
 
     /** Canary: the near cache uses a larger bound than the one checked. */
     @Test
-    void withAnotherBoundItWould() throws Exception {
+    void withALargerBoundStaleReadsAreDetected() throws Exception {
         assertThat(cluster.startAndWait("client", "m4", members)).isEqualTo("up");
         boolean caught = false;
         for (int cut = 0; cut < 5 && !caught; cut++) { // if the feed closes at once, the near cache is cleared
@@ -127,7 +127,7 @@ class NearFaultsIT extends FaultsFixture {
     /** The change feed stays connected, but its member does not receive the writes. */
     @Test
     @Tag("long")
-    void aClientOfAMemberThatIsCutOffServesNoCopyBeyondItsBound() throws Exception {
+    void aClientOfAPartitionedMemberKeepsTheStalenessBound() throws Exception {
         String cutOff = cluster.others(cluster.leader()).get(0);
         String writes = cluster.others(cutOff).get(0);
         Member member = member(cutOff);
@@ -138,7 +138,7 @@ class NearFaultsIT extends FaultsFixture {
 
     /** A client's write waits for its change to arrive, but must not hang on an unresponsive feed. */
     @Test
-    void aClientWhoseChangesComeFromASilentMemberGoesOnWriting() {
+    void writesContinueWhenTheChangeFeedHangs() {
         String silent = cluster.others(cluster.leader()).get(0);
         Member member = member(silent);
         assertThat(cluster.startAndWait("client", "m4", List.of(member))).isEqualTo("up");

@@ -71,12 +71,12 @@ public final class Network implements AutoCloseable {
     }
 
     /** Returns the prefix that runs a command in the bridge's namespace, whose interfaces are named m1, m2, …. */
-    public List<String> inTheMiddle() {
+    public List<String> inBridgeNamespace() {
         return in("bridge");
     }
 
     /** Attaches a host to the bridge, or detaches it so that another process can forward its packets. */
-    public void passOn(int host, boolean on) {
+    public void setBridged(int host, boolean on) {
         List<String> arguments = new ArrayList<>(List.of("-n", name + "bridge", "link", "set", "m" + host));
         arguments.addAll(on ? List.of("master", "br0") : List.of("nomaster"));
         ip(arguments.toArray(new String[0]));

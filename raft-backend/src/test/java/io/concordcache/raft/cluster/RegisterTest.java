@@ -33,7 +33,7 @@ class RegisterTest {
     }
 
     @Test
-    void theLastOfARunIsBound() {
+    void theLastReadOfARunIsChecked() {
         assertThat(Register.violations(List.of(of(2, 10, 20), of(1, 5, 6, 1, 7, 8, 1, 30, 31))))
                 .hasSize(1);
     }

@@ -203,7 +203,7 @@ class ConfigFuzzTest {
             Setting<?> setting = SettingTable.find(key);
             RawValue given = new RawValue(key, "", Origin.QUERY);
             new Fuzz<>("values of " + key, List.of(), bytes -> setting(setting, key, given, text(bytes)))
-                    .alsoOf(some)
+                    .withInvalidInputs(some)
                     .refusing(ConfigurationException.class)
                     .withWords(QUERY)
                     .allocating(500, 200_000)

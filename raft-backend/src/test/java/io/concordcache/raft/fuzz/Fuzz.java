@@ -70,7 +70,7 @@ public final class Fuzz<T> {
     }
 
     /** Adds invalid inputs to mutate. */
-    public Fuzz<T> alsoOf(List<byte[]> others) {
+    public Fuzz<T> withInvalidInputs(List<byte[]> others) {
         invalid.addAll(others);
         return this;
     }

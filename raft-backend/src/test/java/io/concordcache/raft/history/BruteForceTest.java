@@ -18,7 +18,7 @@ class BruteForceTest {
     private static final long SEEDS = SampleSize.of("history.seeds", 100_000);
 
     @Test
-    void saysTheSameAsAllOrders() {
+    void agreesWithBruteForce() {
         Map<String, Integer> counts = new TreeMap<>();
         int zones = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
@@ -27,9 +27,9 @@ class BruteForceTest {
             Rules rules = history.rules();
             boolean linearizable = BruteForce.isLinearizable(ops, rules);
             Verdict.Result expected = linearizable ? Verdict.Result.OK : Verdict.Result.VIOLATION;
-            boolean byZones = Zones.canCheck(ops, rules);
-            if (Search.check("k", ops, rules).result() != expected
-                    || (byZones && Zones.check("k", ops).result() != expected)
+            boolean byZones = ZoneChecker.canCheck(ops, rules);
+            if (LinearizabilitySearch.check("k", ops, rules).result() != expected
+                    || (byZones && ZoneChecker.check("k", ops).result() != expected)
                     || (history.origin == RandomHistory.Origin.HAPPENED && !linearizable)) {
                 fail("seed " + seed + ", " + history.origin + ", expected " + expected + "\n"
                         + ops.stream().map(Op::toString).collect(Collectors.joining("\n")));

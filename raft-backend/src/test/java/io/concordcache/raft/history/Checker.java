@@ -18,7 +18,7 @@ public final class Checker {
                 verdict = verdict.and(checkKey(each.getKey(), copies(key, rules.copyAge()), rules));
             }
         }
-        return verdict.and(TotalOrder.check(ops, rules)).and(Sessions.check(ops, rules));
+        return verdict.and(TotalOrderChecker.check(ops, rules)).and(SessionChecker.check(ops, rules));
     }
 
     private static Map<String, List<Op>> byKey(List<Op> ops) {
@@ -38,7 +38,7 @@ public final class Checker {
     }
 
     private static Verdict checkKey(String key, List<Op> ops, Rules rules) {
-        return Zones.canCheck(ops, rules) ? Zones.check(key, ops) : Search.check(key, ops, rules);
+        return ZoneChecker.canCheck(ops, rules) ? ZoneChecker.check(key, ops) : LinearizabilitySearch.check(key, ops, rules);
     }
 
     private static List<Op> linearizable(List<Op> ops) {

@@ -26,14 +26,14 @@ class CheckerTest {
     }
 
     @Test
-    void aReadSeesWhatHadEnded() {
+    void aReadSeesCompletedWrites() {
         isOk(Rules.STRICT, "a put k 1 5 ok value=1", "b get k 4 8 ok found=", "b get k 9 10 ok found=1");
         isNot(Rules.STRICT, "b get k 6 8 ok found=", "a put k 1 5 ok value=1", "b get k 6 8 ok found=");
         isNot(Rules.STRICT, "no order", "a put k 1 9 ok value=1", "b get k 2 3 ok found=1", "c get k 4 5 ok found=");
     }
 
     @Test
-    void whatIsUnknownMayHappenLateOrNeverButNotTwice() {
+    void anUnknownWriteTakesEffectAtMostOnce() {
         isOk(Rules.STRICT, "a put k 1 - unknown value=1", "b get k 6 8 ok found=", "b get k 90 91 ok found=1");
         isNot(
                 Rules.STRICT,
@@ -45,7 +45,7 @@ class CheckerTest {
     }
 
     @Test
-    void conditionsAreThoseOfTheirTime() {
+    void conditionsMustHoldAtTheLinearizationPoint() {
         isOk(
                 Rules.STRICT,
                 "a put_if_absent k 1 2 ok value=1 version=7",
@@ -61,7 +61,7 @@ class CheckerTest {
     }
 
     @Test
-    void anEntryLivesAsLongAsItWasGivenNotLonger() {
+    void anEntryExpiresAtItsTtl() {
         String put = "a put k 100 110 ok value=1 ttl=50";
         isOk(TTL, put, "b get k 144 144 ok found=1", "b get k 145 145 ok found=");
         isNot(TTL, "cannot place", put, "b get k 144 144 ok found=");
@@ -79,13 +79,13 @@ class CheckerTest {
     }
 
     @Test
-    void whatIsTooMuchIsNotOk() {
+    void exceedingTheBudgetGivesUnknown() {
         List<Op> ops = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             ops.add(Op.parse("a" + i + " put k 1 100 ok value=" + i % 7));
         }
         ops.add(Op.parse("b get k 101 102 ok found=nobody"));
-        Verdict verdict = Search.check("k", ops, new Rules(0, false, 0, 1000));
+        Verdict verdict = LinearizabilitySearch.check("k", ops, new Rules(0, false, 0, 1000));
         assertThat(verdict.result()).isEqualTo(Verdict.Result.UNKNOWN);
     }
 
@@ -119,7 +119,7 @@ class CheckerTest {
     }
 
     @Test
-    void aSessionGoesOn() {
+    void sessionsAreMonotonic() {
         String[] puts = {"a put k 1 2 ok value=1 version=3", "a put k 3 4 ok value=2 version=4"};
         String older = "b get k 7 8 ok found=1 version=3 level=session";
         isOk(Rules.STRICT, with(puts, older));
@@ -138,7 +138,7 @@ class CheckerTest {
     }
 
     @Test
-    void evenAnOldValueWasWritten() {
+    void eventualReadsReturnOnlyWrittenValues() {
         String put = "a put k 10 20 ok value=1";
         isOk(Rules.STRICT, put, "b get k 30 31 ok found= level=eventual");
         isNot(Rules.STRICT, "never written", put, "b get k 30 31 ok found=2 level=eventual");
@@ -146,7 +146,7 @@ class CheckerTest {
     }
 
     @Test
-    void aCopyIsNotOlderThanItMayBe() {
+    void nearCacheReadsKeepTheStalenessBound() {
         String[] lines = {"a put k 10 20 ok value=1", "a put k 30 40 ok value=2", "b get k 60 61 ok found=1 level=copy"
         };
         isOk(new Rules(0, false, 20, 1000), lines);

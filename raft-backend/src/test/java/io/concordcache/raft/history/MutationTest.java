@@ -168,7 +168,7 @@ class MutationTest {
     }
 
     @Test
-    void noticesOneWrongThingInARealHistory() {
+    void detectsEachMutationOfARealHistory() {
         Map<String, Mutant> mutants = new TreeMap<>();
         mutants.put("dropped write", MutationTest::withoutAWriteThatWasRead);
         mutants.put("swapped results", MutationTest::withResultsSwapped);
@@ -200,7 +200,7 @@ class MutationTest {
     /** Uses only the per-key search, without the log order and session checks. */
     private static boolean keyByKey(List<Op> ops) {
         return List.of("k0", "k1", "k2").stream()
-                .anyMatch(key -> Search.check(
+                .anyMatch(key -> LinearizabilitySearch.check(
                                 key,
                                 ops.stream().filter(op -> op.key().equals(key)).toList(),
                                 Rules.STRICT)

@@ -140,7 +140,7 @@ class MarshalFuzzTest {
     void objects() throws Exception {
         Gadget.hasRun = false;
         new Fuzz<>("objects", valid(), this::read)
-                .alsoOf(gadgets())
+                .withInvalidInputs(gadgets())
                 .refusing(MarshalException.class)
                 .allocating(500, 2_000_000)
                 .then(value -> encodes(marshaller, value))

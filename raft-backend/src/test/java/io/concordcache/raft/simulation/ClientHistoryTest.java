@@ -21,7 +21,7 @@ class ClientHistoryTest {
     private Path directory;
 
     @Test
-    void whatClientsSawIsLinearizable() {
+    void clientHistoriesAreLinearizable() {
         long ops = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
             Simulation simulation = new Simulation(seed, directory);
@@ -37,7 +37,7 @@ class ClientHistoryTest {
 
     /** Without deduplication a retry is applied again, and the client receives the second outcome. */
     @Test
-    void aDroppedTableOfWhatWasDoneIsCaught() {
+    void detectsMissingDeduplication() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Simulation forgets = new Simulation(seed, directory) {
                 @Override

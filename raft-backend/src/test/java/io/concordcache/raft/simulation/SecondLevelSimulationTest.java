@@ -13,7 +13,7 @@ class SecondLevelSimulationTest {
     private static final long SEEDS = Long.getLong("concord.simulation.seeds", 3_000);
 
     @Test
-    void nothingOldIsEverReadable() {
+    void noStaleValueIsEverReadable() {
         SecondLevelSimulation.Counts counts = new SecondLevelSimulation.Counts();
         for (long seed = 0; seed < SEEDS; seed++) {
             assertThat(new SecondLevelSimulation(seed, SecondLevelSimulation.Canary.NONE, counts).run(STEPS))

@@ -78,7 +78,7 @@ class TlsFuzzTest {
             TlsSettings stored = new TlsSettings(null, null, store, password, null, settings.trust(), true);
             // A store is authenticated as a whole, so a corrupt one is hardly ever decoded.
             loading(store, List.of(), stored)
-                    .alsoOf(List.of(Files.readAllBytes(store)))
+                    .withInvalidInputs(List.of(Files.readAllBytes(store)))
                     .share(SHARE_OF_STORES)
                     .run();
         });

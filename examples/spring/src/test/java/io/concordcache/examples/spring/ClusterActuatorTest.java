@@ -14,7 +14,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 class ClusterActuatorTest {
     @Test
     @Timeout(300)
-    void actuatorKnowsTheClusterAndNothingIsWarnedOf(@TempDir Path directory) throws Exception {
+    void actuatorReportsTheClusterWithoutWarnings(@TempDir Path directory) throws Exception {
         Path log = directory.resolve("log");
         try (Members members = new Members(directory)) {
             Map<String, String> properties = Map.of(

@@ -95,7 +95,7 @@ class ThreeInstancesTest {
 
     @Test
     @Timeout(300)
-    void whatOneHasCachedTheOthersReadAlsoAfterTheEndOfOne(@TempDir Path directory) throws Exception {
+    void cachedEntriesAreSharedAndSurviveLosingAnInstance(@TempDir Path directory) throws Exception {
         System.setProperty("h2.bindAddress", "127.0.0.1");
         Server server = Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
         String url = "jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/mem:example";

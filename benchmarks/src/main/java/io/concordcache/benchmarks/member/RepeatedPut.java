@@ -9,19 +9,19 @@ import org.HdrHistogram.Histogram;
  *
  * @param millis the duration; at least one put is made
  */
-public record Again(String key, int valueBytes, long millis) {
+public record RepeatedPut(String key, int valueBytes, long millis) {
 
     /** Encodes this record as space-separated fields. */
     public String toLine() {
         return "%s %d %d".formatted(key, valueBytes, millis);
     }
 
-    static Again of(String line) {
+    static RepeatedPut of(String line) {
         String[] words = line.split(" ", -1);
-        return new Again(words[0], Integer.parseInt(words[1]), Long.parseLong(words[2]));
+        return new RepeatedPut(words[0], Integer.parseInt(words[1]), Long.parseLong(words[2]));
     }
 
-    Done run(Entries entries) throws Exception {
+    TaskResult run(Entries entries) throws Exception {
         SplittableRandom random = new SplittableRandom();
         Histogram latencies = new Histogram(3);
         long start = System.nanoTime();
@@ -33,6 +33,6 @@ public record Again(String key, int valueBytes, long millis) {
             now = System.nanoTime();
             latencies.recordValue(now - before);
         } while (now - start < TimeUnit.MILLISECONDS.toNanos(millis));
-        return new Done(latencies.getTotalCount(), now - start, 1, latencies);
+        return new TaskResult(latencies.getTotalCount(), now - start, 1, latencies);
     }
 }

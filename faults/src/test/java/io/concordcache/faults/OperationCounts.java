@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** Counts operations by process, second and outcome. */
-final class Counts {
+final class OperationCounts {
     /** One second of one process. */
     static final class Second {
         private int done;
@@ -37,7 +37,7 @@ final class Counts {
     private long unknown;
     private String lastCall = "";
 
-    Counts(long baseNanos) {
+    OperationCounts(long baseNanos) {
         this.baseNanos = baseNanos;
     }
 

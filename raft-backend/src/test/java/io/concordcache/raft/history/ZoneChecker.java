@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * An O(n log n) alternative to {@link Search} for a key with only reads and puts of unique values (Gibbons and Korach).
+ * An O(n log n) alternative to {@link LinearizabilitySearch} for a key with only reads and puts of unique values (Gibbons and Korach).
  * In any legal order the operations on one value are contiguous. So one value precedes another if one of its operations
  * ended before one of the other's began. The history is linearizable if no two values precede each other, and no value
  * was read before it was written.
  */
-final class Zones {
+final class ZoneChecker {
     /** The operations on one value: the first to end, the last to begin, and the write (null for the initial value). */
     private static final class Zone {
         private Op firstEnd;
@@ -50,7 +50,7 @@ final class Zones {
         }
     }
 
-    private Zones() {}
+    private ZoneChecker() {}
 
     static boolean canCheck(List<Op> ops, Rules rules) {
         Set<String> values = new HashSet<>();

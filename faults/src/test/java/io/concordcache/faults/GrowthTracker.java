@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * Estimates the growth of resource usage by least squares, over all samples and over the second half, which excludes
  * warm-up.
  */
-final class Growths {
+final class GrowthTracker {
     private static final double SECONDS_PER_HOUR = 3_600;
 
     private record Sample(double seconds, double value) {}

@@ -3,7 +3,7 @@ package io.concordcache.faults;
 import java.util.Random;
 
 /** Generates one worker's endless sequence of operations from a seed. */
-final class Mix {
+final class OperationMix {
     /** Keys that are checked together. Within a generation they share a cache. */
     enum Group {
         /** Single-key operations without TTL. */
@@ -94,7 +94,7 @@ final class Mix {
     private final Random random;
     private final int weights;
 
-    Mix(long seed) {
+    OperationMix(long seed) {
         random = new Random(seed);
         int sum = 0;
         for (Action action : ACTIONS) {

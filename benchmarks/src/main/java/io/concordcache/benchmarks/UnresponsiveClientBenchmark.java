@@ -2,8 +2,8 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.Sheet.Figure;
 import io.concordcache.benchmarks.Sheet.Unit;
-import io.concordcache.benchmarks.member.Again;
-import io.concordcache.benchmarks.member.Done;
+import io.concordcache.benchmarks.member.RepeatedPut;
+import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.Load;
 import io.concordcache.benchmarks.member.Relay;
 import io.concordcache.benchmarks.member.ValueType;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
 /** Measures how long a write waits for a Concord client that caches the key and becomes unresponsive. */
-final class Silence {
+final class UnresponsiveClientBenchmark {
     private static final int SERVERS = 3;
     private static final int KEYS = 2 * Work.UNREAD;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -40,7 +40,7 @@ final class Silence {
     private final Launcher launcher;
     private final Consumer<String> progress;
 
-    Silence(Launcher launcher, Consumer<String> progress) {
+    UnresponsiveClientBenchmark(Launcher launcher, Consumer<String> progress) {
         this.launcher = launcher;
         this.progress = progress;
     }
@@ -70,7 +70,7 @@ final class Silence {
                     write(writer, Load.key(0), WARM_UP_MILLIS).latencies().getMaxValue();
             progress.accept("the longest put of the warm-up took " + Figures.time(longest));
             for (Event event : Event.values()) {
-                if (event == Event.CUT_OFF && !canBeAlone()) {
+                if (event == Event.CUT_OFF && !canIsolate()) {
                     progress.accept("skipping the partitioned client: it requires root, unshare and ip");
                     continue;
                 }
@@ -95,7 +95,7 @@ final class Silence {
     }
 
     /** Returns whether a network namespace can be created. */
-    private static boolean canBeAlone() throws InterruptedException, IOException {
+    private static boolean canIsolate() throws InterruptedException, IOException {
         return Machine.has("unshare")
                 && Machine.has("ip")
                 && new ProcessBuilder("unshare", "--net", "true")
@@ -139,12 +139,12 @@ final class Silence {
         }
     }
 
-    private static Done write(Node writer, String key, long millis) throws FailedException, InterruptedException {
-        String put = "put " + new Again(key, Step.VALUE_BYTES, millis).toLine();
-        return Done.of(writer.ask(put, TIMEOUT.plusMillis(millis)));
+    private static TaskResult write(Node writer, String key, long millis) throws FailedException, InterruptedException {
+        String put = "put " + new RepeatedPut(key, Step.VALUE_BYTES, millis).toLine();
+        return TaskResult.of(writer.ask(put, TIMEOUT.plusMillis(millis)));
     }
 
-    private static Done stopped(Node client, Node writer, String key)
+    private static TaskResult stopped(Node client, Node writer, String key)
             throws FailedException, InterruptedException, IOException {
         String pid = String.valueOf(client.pid());
         Process guard = new ProcessBuilder("sh", "-c", "sleep " + GUARD_SECONDS + "; kill -KILL " + pid).start();

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  *
  * <p>Keys with unknown write outcomes, or whose entries may expire or be evicted, are checked only partially.
  */
-final class TotalOrder {
+final class TotalOrderChecker {
     /** A half-open range of log indexes. */
     private record Span(long from, long until) {
         static final Span EVERYWHERE = new Span(0, Op.NEVER);
@@ -39,7 +39,7 @@ final class TotalOrder {
     private final Rules rules;
     private Verdict verdict = Verdict.OK;
 
-    private TotalOrder(List<Op> ops, Rules rules) {
+    private TotalOrderChecker(List<Op> ops, Rules rules) {
         this.rules = rules;
         for (Op op : ops) {
             if (!op.isPure()) {
@@ -58,7 +58,7 @@ final class TotalOrder {
         if (ops.stream().noneMatch(op -> op.index() > 0 && !op.isPure())) {
             return Verdict.OK;
         }
-        TotalOrder order = new TotalOrder(ops, rules);
+        TotalOrderChecker order = new TotalOrderChecker(ops, rules);
         order.checkTimes(ops);
         order.checkReads(ops);
         return order.verdict;

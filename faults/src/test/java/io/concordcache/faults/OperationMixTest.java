@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class MixTest {
-    private static List<Mix.Step> steps(long seed, int count) {
-        Mix mix = new Mix(seed);
+class OperationMixTest {
+    private static List<OperationMix.Step> steps(long seed, int count) {
+        OperationMix mix = new OperationMix(seed);
         return Stream.generate(mix::next).limit(count).toList();
     }
 
@@ -22,17 +22,17 @@ class MixTest {
     @Test
     void asksForEachActionAsOftenAsItsWeightSays() {
         int count = 100_000;
-        Map<Mix.Action, Integer> counts = new EnumMap<>(Mix.Action.class);
+        Map<OperationMix.Action, Integer> counts = new EnumMap<>(OperationMix.Action.class);
         int weights = 0;
-        for (Mix.Action action : Mix.Action.values()) {
+        for (OperationMix.Action action : OperationMix.Action.values()) {
             weights += action.weight();
         }
-        for (Mix.Step step : steps(1, count)) {
+        for (OperationMix.Step step : steps(1, count)) {
             counts.merge(step.action(), 1, Integer::sum);
             assertThat(step.slot()).isBetween(0, step.action().group().slots() - 1);
             assertThat(step.ttlMillis()).isPositive();
         }
-        for (Mix.Action action : Mix.Action.values()) {
+        for (OperationMix.Action action : OperationMix.Action.values()) {
             int expected = count * action.weight() / weights;
             assertThat(counts.get(action)).isBetween(expected * 8 / 10, expected * 12 / 10);
         }

@@ -11,7 +11,7 @@ import java.util.Map;
  * Within a session, versions must show monotonic reads, read your writes, monotonic writes and writes follow reads. See
  * Terry et al., "Session guarantees for weakly consistent replicated data" (PDIS 1994).
  */
-final class Sessions {
+final class SessionChecker {
     /** The newest version of a key that a session has seen. */
     private record Known(long version, boolean gone, Op by) {
         static final Known NOTHING = new Known(0, false, null);
@@ -24,7 +24,7 @@ final class Sessions {
     private final Map<String, List<Op>> writes = new HashMap<>();
     private final Map<Stored, List<Op>> writers = new HashMap<>();
 
-    private Sessions(List<Op> ops, boolean evicts) {
+    private SessionChecker(List<Op> ops, boolean evicts) {
         this.ops = ops;
         this.evicts = evicts;
         for (Op op : ops) {
@@ -37,7 +37,7 @@ final class Sessions {
     }
 
     static Verdict check(List<Op> ops, Rules rules) {
-        Sessions sessions = new Sessions(ops, rules.evicts());
+        SessionChecker sessions = new SessionChecker(ops, rules.evicts());
         return sessions.checkWritten().and(sessions.checkOrder());
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A listener that checks that each change of a key arrives exactly once and in order, unless a gap is reported. A key
  * is checked from the first change received.
  */
-final class Watch implements ChangeListener {
+final class ListenerChecker implements ChangeListener {
     /** The maximum number of findings kept. */
     private static final int MOST = 20;
 
@@ -29,7 +29,7 @@ final class Watch implements ChangeListener {
     private long events;
     private long gaps;
 
-    Watch(String cache) {
+    ListenerChecker(String cache) {
         this.cache = cache;
     }
 
@@ -70,7 +70,7 @@ final class Watch implements ChangeListener {
     }
 
     /** Returns and clears the findings. */
-    synchronized List<String> takeWrong() {
+    synchronized List<String> takeFindings() {
         List<String> all = List.copyOf(wrong);
         wrong.clear();
         return all;

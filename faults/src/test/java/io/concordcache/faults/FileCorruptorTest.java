@@ -8,7 +8,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class DamageTest {
+class FileCorruptorTest {
     @TempDir
     private Path data;
 
@@ -20,10 +20,10 @@ class DamageTest {
     }
 
     @Test
-    void tearsTheEndOfWhatIsWrittenInTheNewestLog() throws Exception {
+    void truncatesTheNewestSegment() throws Exception {
         Path old = log("log_0-99", 500, 0);
         Path newest = log("log_inprogress_100", 1_000, 5_000);
-        assertThat(Damage.tear(data, 0.5)).contains("log_inprogress_100 cut from 1000 to 899");
+        assertThat(FileCorruptor.tear(data, 0.5)).contains("log_inprogress_100 cut from 1000 to 899");
         assertThat(Files.size(newest)).isEqualTo(899);
         assertThat(Files.size(old)).isEqualTo(500);
     }
@@ -31,7 +31,7 @@ class DamageTest {
     @Test
     void flipsOneBitOfWhatIsWritten() throws Exception {
         byte[] before = Files.readAllBytes(log("log_inprogress_100", 1_000, 5_000));
-        Damage.flipLog(data, 0.25);
+        FileCorruptor.flipLog(data, 0.25);
         byte[] after = Files.readAllBytes(data.resolve("group/current/log_inprogress_100"));
         assertThat(Arrays.mismatch(before, after)).isEqualTo(749);
         assertThat(Integer.bitCount(before[749] ^ after[749])).isEqualTo(1);
@@ -40,26 +40,26 @@ class DamageTest {
     }
 
     @Test
-    void damagesTheNewestSnapshotAndNotItsDigest() throws Exception {
+    void corruptsTheNewestSnapshotButNotItsDigest() throws Exception {
         log("snapshot.1_100", 100, 0);
         log("snapshot.2_90", 100, 0);
         log("snapshot.1_100.md5", 100, 0);
-        assertThat(Damage.flipSnapshot(data, 0)).contains("snapshot.1_100 flipped at 99 of 100");
-        assertThat(Damage.flipSnapshot(data.resolve("group"), 0)).contains("snapshot.1_100");
+        assertThat(FileCorruptor.flipSnapshot(data, 0)).contains("snapshot.1_100 flipped at 99 of 100");
+        assertThat(FileCorruptor.flipSnapshot(data.resolve("group"), 0)).contains("snapshot.1_100");
     }
 
     @Test
-    void knowsWhereFilesOfTheLogBegin() throws Exception {
+    void listsSegmentStartIndexes() throws Exception {
         log("log_0-99", 500, 0);
         log("log_inprogress_100", 1_000, 5_000);
         log("snapshot.1_100", 100, 0);
-        assertThat(Damage.logs(data).toArray()).containsExactlyInAnyOrder(0, 100);
-        assertThat(Damage.logs(data.resolve("nothing"))).isEmpty();
+        assertThat(FileCorruptor.segmentStartIndexes(data).toArray()).containsExactlyInAnyOrder(0, 100);
+        assertThat(FileCorruptor.segmentStartIndexes(data.resolve("nothing"))).isEmpty();
     }
 
     @Test
-    void whereThereIsNothingItSaysSo() throws Exception {
-        assertThat(Damage.tear(data, 0.5)).contains("no log");
-        assertThat(Damage.flipSnapshot(data, 0.5)).contains("none");
+    void reportsMissingFiles() throws Exception {
+        assertThat(FileCorruptor.tear(data, 0.5)).contains("no log");
+        assertThat(FileCorruptor.flipSnapshot(data, 0.5)).contains("none");
     }
 }

@@ -10,10 +10,10 @@ import io.concordcache.raft.core.Expiry;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class WatchTest {
+class ListenerCheckerTest {
     private static final Bytes KEY = Worker.bytes("k");
 
-    private final Watch watch = new Watch("c");
+    private final ListenerChecker watch = new ListenerChecker("c");
 
     private static Entry entry(long version) {
         return version == 0 ? null : Entry.of(Worker.bytes("v"), version, Expiry.NEVER);
@@ -24,48 +24,48 @@ class WatchTest {
     }
 
     @Test
-    void changesThatFollowEachOtherAreWell() {
+    void acceptsConsecutiveChanges() {
         change(Kind.UPDATED, 3, 5, 5); // it listens from here on
         change(Kind.UPDATED, 5, 6, 6);
         change(Kind.TOUCHED, 6, 6, 7);
         change(Kind.REMOVED, 6, 0, 8);
         change(Kind.CREATED, 0, 9, 9);
-        assertThat(watch.takeWrong()).isEmpty();
+        assertThat(watch.takeFindings()).isEmpty();
         assertThat(watch.events()).isEqualTo(5);
         assertThat(watch.versions()).isEqualTo(Map.of(KEY, 9L));
     }
 
     @Test
-    void oneThatIsMissingIsNoticed() {
+    void detectsAMissingChange() {
         change(Kind.CREATED, 0, 5, 5);
         change(Kind.UPDATED, 6, 7, 7);
-        assertThat(watch.takeWrong()).hasSize(1).first().asString().contains("version 5 was received last");
-        assertThat(watch.takeWrong()).isEmpty();
+        assertThat(watch.takeFindings()).hasSize(1).first().asString().contains("version 5 was received last");
+        assertThat(watch.takeFindings()).isEmpty();
     }
 
     @Test
-    void oneThatComesTwiceOrTooLateIsNoticed() {
+    void detectsDuplicateAndReorderedChanges() {
         change(Kind.CREATED, 0, 5, 5);
         change(Kind.CREATED, 0, 5, 5);
-        assertThat(watch.takeWrong()).hasSize(1);
+        assertThat(watch.takeFindings()).hasSize(1);
         change(Kind.UPDATED, 5, 4, 4);
-        assertThat(watch.takeWrong()).hasSize(1);
+        assertThat(watch.takeFindings()).hasSize(1);
     }
 
     @Test
-    void whatWasSaidToBeMissedMayBeMissing() {
+    void acceptsAReportedGap() {
         change(Kind.CREATED, 0, 5, 5);
         watch.missed();
         change(Kind.UPDATED, 6, 7, 7);
-        assertThat(watch.takeWrong()).isEmpty();
+        assertThat(watch.takeFindings()).isEmpty();
         assertThat(watch.gaps()).isEqualTo(1);
     }
 
     @Test
-    void aClearEndsAllKeys() {
+    void aClearRemovesAllKeys() {
         change(Kind.CREATED, 0, 5, 5);
         watch.changed(new Change(Kind.CLEARED, 1, Bytes.EMPTY, null, null, 6));
         change(Kind.CREATED, 0, 7, 7);
-        assertThat(watch.takeWrong()).isEmpty();
+        assertThat(watch.takeFindings()).isEmpty();
     }
 }

@@ -18,7 +18,7 @@ import java.util.Set;
  * <p>The expiry of an entry is modelled as an extra operation. An operation that changes nothing is placed as early as
  * possible, which never rules out a valid order.
  */
-final class Search {
+final class LinearizabilitySearch {
     /** Operation number {@code of}, or the expiry of the TTL that it set. */
     private record Item(Op op, boolean expiry, int of, long from, long until) {
         boolean isOptional() {
@@ -48,7 +48,7 @@ final class Search {
     private final Set<Configuration> seen = new HashSet<>();
     private final Deque<Node> open = new ArrayDeque<>();
 
-    private Search(String key, List<Op> ops, Rules rules) {
+    private LinearizabilitySearch(String key, List<Op> ops, Rules rules) {
         this.key = key;
         this.rules = rules;
         List<Item> all = new ArrayList<>();
@@ -77,7 +77,7 @@ final class Search {
     }
 
     static Verdict check(String key, List<Op> ops, Rules rules) {
-        return new Search(key, ops, rules).run();
+        return new LinearizabilitySearch(key, ops, rules).run();
     }
 
     private Verdict run() {

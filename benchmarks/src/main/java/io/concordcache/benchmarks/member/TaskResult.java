@@ -14,14 +14,14 @@ import org.HdrHistogram.Histogram;
  * @param batch the number of operations covered by each recorded latency
  * @param latencies in nanoseconds; empty for {@link Work#MIXED}
  */
-public record Done(long operations, long nanos, int batch, Histogram latencies) {
+public record TaskResult(long operations, long nanos, int batch, Histogram latencies) {
 
     /** Combines this result with a later one of the same batch size. */
-    public Done then(Done next) {
+    public TaskResult then(TaskResult next) {
         Histogram both = latencies.copy();
         both.setAutoResize(true);
         both.add(next.latencies);
-        return new Done(operations + next.operations, nanos + next.nanos, batch, both);
+        return new TaskResult(operations + next.operations, nanos + next.nanos, batch, both);
     }
 
     /** Returns the operations per second. */
@@ -39,9 +39,9 @@ public record Done(long operations, long nanos, int batch, Histogram latencies) 
         return operations + " " + nanos + " " + batch + " " + encodedLatencies();
     }
 
-    public static Done of(String line) {
+    public static TaskResult of(String line) {
         String[] words = line.split(" ", -1);
-        return new Done(
+        return new TaskResult(
                 Long.parseLong(words[0]), Long.parseLong(words[1]), Integer.parseInt(words[2]), decode(words[3]));
     }
 

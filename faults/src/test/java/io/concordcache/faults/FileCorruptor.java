@@ -14,13 +14,13 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Corrupts the files of a stopped member. */
-final class Damage {
+final class FileCorruptor {
     private static final int NEAR_THE_END = 4_096;
     private static final int MOST_TORN = 200;
 
     private static final Pattern LOG = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-\\d+)?");
 
-    private Damage() {}
+    private FileCorruptor() {}
 
     /** Truncates the newest log segment; returns a description. */
     static String tear(Path data, double strength) throws IOException {
@@ -79,14 +79,14 @@ final class Damage {
     private static Path newest(Path data, String names) throws IOException {
         try (Stream<Path> all = Files.walk(data)) {
             List<Path> some = all.filter(file -> file.getFileName().toString().matches(names))
-                    .sorted(Comparator.comparing(Damage::number))
+                    .sorted(Comparator.comparing(FileCorruptor::number))
                     .toList();
             return some.isEmpty() ? null : some.get(some.size() - 1);
         }
     }
 
     /** Returns the first index of each log segment. Safe while a running member purges segments. */
-    static LongStream logs(Path data) {
+    static LongStream segmentStartIndexes(Path data) {
         return Stream.ofNullable(data.toFile().listFiles())
                 .flatMap(Arrays::stream)
                 .flatMap(group -> Stream.ofNullable(new File(group, "current").list()))

@@ -1,7 +1,7 @@
 package io.concordcache.faults;
 
 import io.concordcache.faults.Injector.Injected;
-import io.concordcache.faults.Injector.WrongException;
+import io.concordcache.faults.Injector.ViolationException;
 import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.cluster.Disks;
 import java.io.IOException;
@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** Injects compound faults, whose individual steps the cluster must each survive. Not thread-safe. */
-final class Together {
+final class CompoundFaults {
     private static final int ALWAYS = 1_000;
     private static final long DISK_MILLIS = 300;
     /** Longer than the leader's timeout for a follower's response. */
@@ -58,7 +58,7 @@ final class Together {
     private final Nodes nodes;
     private final Injector injector;
 
-    Together(Nodes nodes, Injector injector) {
+    CompoundFaults(Nodes nodes, Injector injector) {
         this.nodes = nodes;
         this.injector = injector;
     }
@@ -66,7 +66,7 @@ final class Together {
     // Two members at once, and then the leader
 
     /** Starts a disk fault. */
-    private interface Bad {
+    private interface DiskFault {
         void begins(FailingDisk disk) throws IOException;
     }
 
@@ -79,11 +79,11 @@ final class Together {
     }
 
     Injected awayAndStall(Fault fault) throws IOException {
-        return away(fault.at(), FailingDisk::stand, STAND_MILLIS + (long) (fault.strength() * STAND_MILLIS), true);
+        return away(fault.at(), FailingDisk::blockLogWrites, STAND_MILLIS + (long) (fault.strength() * STAND_MILLIS), true);
     }
 
     /** Acknowledged writes must survive when the stopped members return and the leader does not. */
-    private Injected away(int at, Bad bad, long millis, boolean kills) throws IOException {
+    private Injected away(int at, DiskFault bad, long millis, boolean kills) throws IOException {
         String leader = injector.leader();
         List<String> others = new ArrayList<>(nodes.membersBut(leader));
         Collections.rotate(others, at);
@@ -110,7 +110,7 @@ final class Together {
         long healed = System.nanoTime(); // another member leads now, so the old leader's log no longer matters
         CompletableFuture<String> back = nodes.start(leader);
         for (String id : nodes.membersBut(leader)) {
-            recall(id, began);
+            readWrittenSince(id, began);
         }
         Injector.awaitUp(leader, back);
         return new Injected(
@@ -123,7 +123,7 @@ final class Together {
     private void end(String id) {
         String said = nodes.ask(id, "stop");
         if (!said.equals("ok")) {
-            throw new WrongException("the workers of " + id + " did not stop: " + said);
+            throw new ViolationException("the workers of " + id + " did not stop: " + said);
         }
         nodes.end(id);
     }
@@ -133,7 +133,7 @@ final class Together {
     }
 
     /** Reads the keys written since this time. */
-    private void recall(String id, long since) {
+    private void readWrittenSince(String id, long since) {
         Injector.await(id + " reads what was written before", RECALL_SECONDS, () -> ok(id, "recall " + since));
     }
 
@@ -167,7 +167,7 @@ final class Together {
         for (int i = 0; i < lost.size(); i++) {
             String id = lost.get(i);
             boolean isRenamed = !nodes.member(id).id().equals(id);
-            if (isRenamed && Injector.said(starts.get(i)).contains("start it with join")) {
+            if (isRenamed && Injector.startResult(starts.get(i)).contains("start it with join")) {
                 unlisted.add(id);
             } else {
                 Injector.awaitUp(id, starts.get(i));
@@ -215,7 +215,7 @@ final class Together {
         if (stops) {
             nodes.signal(id, "STOP");
         }
-        boolean isShort = shorten(leader, id);
+        boolean isShort = purgeLog(leader, id);
         // Several readers, because some block on requests that were in flight when the fault began.
         List<CompletableFuture<String>> reads = IntStream.range(0, READERS)
                 .mapToObj(i -> nodes.begin(id, "read " + READ_MILLIS + " " + i + " " + READERS))
@@ -242,27 +242,27 @@ final class Together {
     }
 
     /** Writes until the leader has purged entries that the member needs, even if the writes cannot be acknowledged. */
-    private boolean shorten(String leader, String without) {
+    private boolean purgeLog(String leader, String without) {
         List<String> writers =
                 nodes.all().stream().filter(other -> !other.equals(without)).toList();
         Map<String, CompletableFuture<String>> asked = new HashMap<>();
-        long needed = Damage.logs(nodes.data(leader)).max().orElse(0);
+        long needed = FileCorruptor.segmentStartIndexes(nodes.data(leader)).max().orElse(0);
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SHORTEN_MILLIS);
-        while (Damage.logs(nodes.data(leader)).anyMatch(begins -> begins <= needed)) {
+        while (FileCorruptor.segmentStartIndexes(nodes.data(leader)).anyMatch(begins -> begins <= needed)) {
             if (System.nanoTime() - end >= 0) {
                 return false;
             }
             for (String writer : writers) {
-                again(asked, writer, "burst " + BURST + " " + BURST_BYTES);
+                resendWhenDone(asked, writer, "burst " + BURST + " " + BURST_BYTES);
             }
-            again(asked, leader, "snapshot " + nodes.member(leader).id());
+            resendWhenDone(asked, leader, "snapshot " + nodes.member(leader).id());
             Injector.pause(LOOK_MILLIS);
         }
         return true;
     }
 
     /** Sends the command again once the previous one has completed. */
-    private void again(Map<String, CompletableFuture<String>> asked, String id, String command) {
+    private void resendWhenDone(Map<String, CompletableFuture<String>> asked, String id, String command) {
         asked.compute(id + command, (key, last) -> last == null || last.isDone() ? nodes.begin(id, command) : last);
     }
 
@@ -277,7 +277,7 @@ final class Together {
         end(id);
         String missed = nodes.ask(leader, "large " + MISSED_VALUES + " " + size);
         List<String> narrow = isAll ? nodes.members() : List.of(id);
-        narrow.forEach(each -> width(each, mbits));
+        narrow.forEach(each -> limitBandwidth(each, mbits));
         long began = System.nanoTime();
         String large;
         try {
@@ -289,21 +289,21 @@ final class Together {
                     () -> ok(id, "probe"));
             large = more.join();
         } finally {
-            narrow.forEach(each -> width(each, 0));
+            narrow.forEach(each -> limitBandwidth(each, 0));
         }
-        recall(id, began);
+        readWrittenSince(id, began);
         return new Injected(
                 isAll ? "all" : id, System.nanoTime(), mbits + " Mbit/s, " + size + " bytes: " + missed + ", " + large);
     }
 
     /** Limits a member's bandwidth in both directions; 0 removes the limit. */
-    private void width(String id, int mbits) {
+    private void limitBandwidth(String id, int mbits) {
         List<String> queue = mbits == 0
                 ? List.of("root")
                 : List.of("root", "tbf", "rate", mbits + "mbit", "burst", "64kb", "latency", "200ms");
         String verb = mbits == 0 ? "del" : "add";
         on(nodes.network().in(nodes.host(id)), verb, "eth0", queue);
-        on(nodes.network().inTheMiddle(), verb, "m" + nodes.host(id), queue);
+        on(nodes.network().inBridgeNamespace(), verb, "m" + nodes.host(id), queue);
     }
 
     private static void on(List<String> host, String verb, String device, List<String> queue) {
@@ -332,7 +332,7 @@ final class Together {
                     id + " writes a value of " + NEAR_THE_LIMIT_BYTES + " bytes when all have the same limit again",
                     RECALL_SECONDS,
                     () -> writeLarge(id).equals("ok 1") ? "" : null);
-            recall(id, began);
+            readWrittenSince(id, began);
         }
         return new Injected("all", healed, String.join(", ", LIMITS));
     }
@@ -362,7 +362,7 @@ final class Together {
                 while (ok(client, "fill 1 1") == null) {
                     said.add(client);
                     if (System.nanoTime() - end >= 0) {
-                        throw new WrongException(client + " cannot write " + (FEED_MILLIS + FEED_WRITE_MILLIS)
+                        throw new ViolationException(client + " cannot write " + (FEED_MILLIS + FEED_WRITE_MILLIS)
                                 + " ms after all members but the leader became unreachable");
                     }
                 }

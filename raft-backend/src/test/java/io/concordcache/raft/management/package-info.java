@@ -1,4 +1,0 @@
-@NullMarked
-package io.concordcache.raft.management;
-
-import org.jspecify.annotations.NullMarked;
