@@ -125,7 +125,13 @@ public final class AdminServer implements AutoCloseable {
         this.payloads = new PayloadLimiter(store.memory().bufferLimit(), store.operationTimeout());
         server = tls == null ? HttpServer.create(settings.address(), 0) : createHttpsServer(settings.address(), tls);
         AtomicInteger number = new AtomicInteger();
-        executor = new ThreadPoolExecutor(THREADS, THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> DaemonThreads.newThread("concord-admin-" + number.incrementAndGet(), task));
+        executor = new ThreadPoolExecutor(
+                THREADS,
+                THREADS,
+                1,
+                TimeUnit.MINUTES,
+                new LinkedBlockingQueue<>(),
+                task -> DaemonThreads.newThread("concord-admin-" + number.incrementAndGet(), task));
         executor.allowCoreThreadTimeOut(true);
         server.setExecutor(executor);
         metrics = new MetricsRoutes(new ConcordMetrics(store));
@@ -137,7 +143,9 @@ public final class AdminServer implements AutoCloseable {
         routes.addAll(metrics.routes());
         server.createContext("/", this::handle);
         server.start();
-        accessTimer = access == null ? null : FileChangeDetector.startPolling("concord-admin-access", access::reloadIfChanged);
+        accessTimer = access == null
+                ? null
+                : FileChangeDetector.startPolling("concord-admin-access", access::reloadIfChanged);
     }
 
     private static HttpsServer createHttpsServer(InetSocketAddress address, Tls tls) throws IOException {
@@ -195,7 +203,8 @@ public final class AdminServer implements AutoCloseable {
         } catch (StoreException e) {
             return ProblemException.of(e).toResponse(path);
         } catch (KeyLockedException e) {
-            return ProblemException.of(423, "locked", String.valueOf(e.getMessage())).toResponse(path);
+            return ProblemException.of(423, "locked", String.valueOf(e.getMessage()))
+                    .toResponse(path);
         } catch (IllegalArgumentException e) {
             return ProblemException.badRequest(String.valueOf(e.getMessage())).toResponse(path);
         } catch (IOException e) {
@@ -207,7 +216,8 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    private AdminResponse dispatch(HttpExchange exchange, String path, PayloadLimiter.Reservation memory) throws IOException {
+    private AdminResponse dispatch(HttpExchange exchange, String path, PayloadLimiter.Reservation memory)
+            throws IOException {
         checkOrigin(exchange);
         List<String> segments = HttpRequest.segments(path);
         String method = exchange.getRequestMethod().equals("HEAD") ? "GET" : exchange.getRequestMethod();
@@ -272,7 +282,9 @@ public final class AdminServer implements AutoCloseable {
     }
 
     private HttpCaller caller(HttpExchange exchange) {
-        PeerCertificate peer = exchange instanceof HttpsExchange secured ? PeerCertificate.of(secured.getSSLSession()) : PeerCertificate.NOBODY;
+        PeerCertificate peer = exchange instanceof HttpsExchange secured
+                ? PeerCertificate.of(secured.getSSLSession())
+                : PeerCertificate.NOBODY;
         String header = exchange.getRequestHeaders().getFirst("Authorization");
         String[] parts = header == null ? new String[0] : header.strip().split("\\s+", 2);
         Token token = parts.length == 2 && parts[0].equalsIgnoreCase("Bearer") ? Token.of(parts[1]) : null;
@@ -290,14 +302,19 @@ public final class AdminServer implements AutoCloseable {
         if (access == null && !isLocalHost(host)) {
             throw refused(
                     exchange,
-                    ProblemException.of(403, "wrong-host", "without access.file, the Host header must be localhost or the port's own address"));
+                    ProblemException.of(
+                            403,
+                            "wrong-host",
+                            "without access.file, the Host header must be localhost or the port's own address"));
         }
         boolean changes = !Set.of("GET", "HEAD").contains(exchange.getRequestMethod());
         String origin = headers.getFirst("Origin");
         boolean foreign = (origin != null && !origin.equals((tls == null ? "http://" : "https://") + host))
                 || "cross-site".equals(headers.getFirst("Sec-Fetch-Site"));
         if (changes && foreign) {
-            throw refused(exchange, ProblemException.of(403, "wrong-origin", "cross-origin requests may not change anything"));
+            throw refused(
+                    exchange,
+                    ProblemException.of(403, "wrong-origin", "cross-origin requests may not change anything"));
         }
     }
 
@@ -326,7 +343,11 @@ public final class AdminServer implements AutoCloseable {
 
     private void auditRefusal(HttpExchange exchange, String who, RuntimeException why) {
         if (refusals.tryAcquire()) {
-            AuditLog.log(who, remoteAddress(exchange), requestLine(exchange), "failed: " + why.getMessage() + refusals.suppressedSuffix());
+            AuditLog.log(
+                    who,
+                    remoteAddress(exchange),
+                    requestLine(exchange),
+                    "failed: " + why.getMessage() + refusals.suppressedSuffix());
         }
     }
 

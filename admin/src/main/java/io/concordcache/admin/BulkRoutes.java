@@ -100,7 +100,8 @@ final class BulkRoutes {
                     cache,
                     EntryText.key(info.definition(), type, Json.string(entry, "key")),
                     Condition.ANY,
-                    new Mutation.Put(EntryRoutes.value(value, info), EntryRoutes.expiry(Json.optionalString(entry, "ttl")))));
+                    new Mutation.Put(
+                            EntryRoutes.value(value, info), EntryRoutes.expiry(Json.optionalString(entry, "ttl")))));
         }
         List<String> versions = execute(info, writes).stream()
                 .map(outcome -> String.valueOf(outcome.afterVersion()))

@@ -75,7 +75,8 @@ final class CacheRoutes {
 
     private AdminResponse describe(HttpRequest request) {
         String name = request.path("cache");
-        return AdminResponse.json(toJson(request, existing(store, name), metricsByCache().get(name)));
+        return AdminResponse.json(
+                toJson(request, existing(store, name), metricsByCache().get(name)));
     }
 
     private Map<String, CacheMetrics> metricsByCache() {

@@ -65,7 +65,8 @@ public final class CacheText {
             return duration;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is not a valid duration; write a number with a unit, for example 250ms, 30s, 5m, 2h or 1d",
+                    "'" + text
+                            + "' is not a valid duration; write a number with a unit, for example 250ms, 30s, 5m, 2h or 1d",
                     e);
         }
     }

@@ -81,7 +81,8 @@ final class EntryRoutes {
                 return level;
             }
         }
-        throw ProblemException.badRequest("the read level must be linearizable, session or eventual, not '" + text + "'");
+        throw ProblemException.badRequest(
+                "the read level must be linearizable, session or eventual, not '" + text + "'");
     }
 
     /** Parses {@code never} or a duration; null means the cache's expiry rule. */

@@ -83,7 +83,8 @@ public final class EntryText {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not a valid " + cache.attributes().get(KEY_TYPE) + ", the key type of cache '"
-                            + cache.name() + "'; to read or remove an old entry that was stored under a string key, specify the key type string",
+                            + cache.name()
+                            + "'; to read or remove an old entry that was stored under a string key, specify the key type string",
                     e);
         }
     }

@@ -56,7 +56,8 @@ final class PayloadLimiter {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
-            throw ProblemException.of(503, "unavailable", "other large requests are using the available memory; retry later");
+            throw ProblemException.of(
+                    503, "unavailable", "other large requests are using the available memory; retry later");
         }
 
         @Override

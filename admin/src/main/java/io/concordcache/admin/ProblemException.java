@@ -40,11 +40,13 @@ final class ProblemException extends RuntimeException {
     }
 
     static ProblemException unauthenticated(String detail) {
-        return new ProblemException(401, "unauthenticated", detail, Map.of("WWW-Authenticate", "Bearer realm=\"concord\""));
+        return new ProblemException(
+                401, "unauthenticated", detail, Map.of("WWW-Authenticate", "Bearer realm=\"concord\""));
     }
 
     static ProblemException methodNotAllowed(String allowed) {
-        return new ProblemException(405, "wrong-method", "method not allowed; use " + allowed, Map.of("Allow", allowed));
+        return new ProblemException(
+                405, "wrong-method", "method not allowed; use " + allowed, Map.of("Allow", allowed));
     }
 
     static ProblemException of(StoreException failure) {

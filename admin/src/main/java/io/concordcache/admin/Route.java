@@ -15,7 +15,13 @@ import org.jspecify.annotations.Nullable;
  * @param audited whether calls are written to the audit log
  * @param parameters the allowed query parameters
  */
-record Route(String method, String path, RoutePermission permission, boolean audited, Set<String> parameters, Handler handler) {
+record Route(
+        String method,
+        String path,
+        RoutePermission permission,
+        boolean audited,
+        Set<String> parameters,
+        Handler handler) {
 
     interface Handler {
         AdminResponse handle(HttpRequest request) throws IOException;

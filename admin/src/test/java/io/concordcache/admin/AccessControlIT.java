@@ -131,7 +131,8 @@ class AccessControlIT {
     void hidesRoutesFromUnauthorizedCallers() throws Exception {
         assertProblem(guarded.get("/v1/nothing"), 401, "unauthenticated");
         assertProblem(guarded.call("PATCH", "/v1/caches", null), 401, "unauthenticated");
-        assertProblem(guarded.get("/v1/status", "Authorization", "Basic " + AdminPortFixture.ADMIN), 401, "unauthenticated");
+        assertProblem(
+                guarded.get("/v1/status", "Authorization", "Basic " + AdminPortFixture.ADMIN), 401, "unauthenticated");
         assertProblem(guarded.get("/v1/status", "Authorization", "Bearer"), 401, "unauthenticated");
         assertThat(guarded.get("/v1/status", "Authorization", "bearer  " + AdminPortFixture.READER)
                         .status())
@@ -158,7 +159,10 @@ class AccessControlIT {
     @Test
     void aRoleAppliesOnlyToMatchingCaches() throws Exception {
         Path file = directory.resolve("patterns");
-        Files.writeString(file, AdminPortFixture.grant("reader", "read orders*") + AdminPortFixture.grant("owner", "admin,write orders*"));
+        Files.writeString(
+                file,
+                AdminPortFixture.grant("reader", "read orders*")
+                        + AdminPortFixture.grant("owner", "admin,write orders*"));
         try (AdminPortFixture port = AdminPortFixture.start(file)) {
             makeCaches(port.store());
             assertThat(status(port, "owner", "PUT", "/v1/caches/orders/entries/k", "1"))
@@ -174,8 +178,8 @@ class AccessControlIT {
                         .as(path)
                         .isEqualTo(403);
             }
-            Response refused =
-                    port.call("PUT", "/v1/caches/orders/entries/k", "2", "Authorization", "Bearer " + AdminPortFixture.READER);
+            Response refused = port.call(
+                    "PUT", "/v1/caches/orders/entries/k", "2", "Authorization", "Bearer " + AdminPortFixture.READER);
             assertProblem(refused, 403, "forbidden");
             assertThat(refused.body()).contains("token reader lacks role 'write' on cache 'orders'");
             assertThat(status(port, "reader", "POST", "/v1/caches/users/bulk/get", "{\"keys\":[]}"))
@@ -240,7 +244,10 @@ class AccessControlIT {
     @Test
     void auditsEachChangeAndRefusalOnOneLine() throws Exception {
         Path file = directory.resolve("audited");
-        Files.writeString(file, AdminPortFixture.grant("boss", "read,write,admin *") + AdminPortFixture.grant("owner", "admin,read orders"));
+        Files.writeString(
+                file,
+                AdminPortFixture.grant("boss", "read,write,admin *")
+                        + AdminPortFixture.grant("owner", "admin,read orders"));
         try (AdminPortFixture port = AdminPortFixture.start(file);
                 LogLines audit = new LogLines(AuditLog.NAME)) {
             makeCaches(port.store());
@@ -329,16 +336,19 @@ class AccessControlIT {
         X509Certificate firstRoot = root(files);
         try (MemberStore store = AdminPortFixture.memberAlone();
                 AdminServer server = AdminServer.start(
-                        store, AdminSettings.of(AdminPortFixture.anyPort(), optional(tls), directory.resolve("access")))) {
+                        store,
+                        AdminSettings.of(AdminPortFixture.anyPort(), optional(tls), directory.resolve("access")))) {
             assertThat(server.url()).startsWith("https://127.0.0.1:");
             HttpRequest request = HttpRequest.newBuilder(URI.create(server.url() + "v1/me"))
                     .header("Authorization", "Bearer " + AdminPortFixture.READER)
                     .timeout(Duration.ofSeconds(30))
                     .build();
-            assertThat(AdminPortFixture.send(trusting(firstRoot), request).status()).isEqualTo(200);
+            assertThat(AdminPortFixture.send(trusting(firstRoot), request).status())
+                    .isEqualTo(200);
 
             Files.writeString(files.resolve("key.pem"), "broken");
-            assertThat(AdminPortFixture.send(trusting(firstRoot), request).status()).isEqualTo(200);
+            assertThat(AdminPortFixture.send(trusting(firstRoot), request).status())
+                    .isEqualTo(200);
             TlsSettings again = second.write(files, second.issue("two", "localhost", "127.0.0.1"));
             assertThat(again.certificate()).isEqualTo(tls.certificate());
             X509Certificate secondRoot = root(files);
@@ -349,7 +359,8 @@ class AccessControlIT {
                     return false;
                 }
             });
-            assertThatThrownBy(() -> AdminPortFixture.send(trusting(firstRoot), request)).isInstanceOf(SSLException.class);
+            assertThatThrownBy(() -> AdminPortFixture.send(trusting(firstRoot), request))
+                    .isInstanceOf(SSLException.class);
         }
     }
 
@@ -382,7 +393,8 @@ class AccessControlIT {
         TlsSettings app = authority.write(directory.resolve("app"), authority.issue("person", "App.example"));
         TlsSettings stranger = authority.write(directory.resolve("stranger"), authority.issue("stranger"));
         Path access = directory.resolve("certificates");
-        Files.writeString(access, "certificate app.example read orders*\n" + AdminPortFixture.grant("reader", "read users"));
+        Files.writeString(
+                access, "certificate app.example read orders*\n" + AdminPortFixture.grant("reader", "read users"));
         String orders = "v1/caches/orders/entries";
         String users = "v1/caches/users/entries";
         String[] token = {"Authorization", "Bearer " + AdminPortFixture.READER};
@@ -393,8 +405,7 @@ class AccessControlIT {
             assertThat(with(server, app, "GET", orders).status()).isEqualTo(200);
             Response refused = with(server, app, "GET", users);
             assertProblem(refused, 403, "forbidden");
-            assertThat(refused.body())
-                    .contains("CN=person [App.example] lacks role 'read' on cache 'users'");
+            assertThat(refused.body()).contains("CN=person [App.example] lacks role 'read' on cache 'users'");
             assertProblem(with(server, app, "DELETE", orders), 403, "forbidden");
             assertThat(with(server, app, "GET", users, token).status()).isEqualTo(200);
             assertThat(with(server, app, "GET", orders, token).status()).isEqualTo(200);
@@ -407,7 +418,8 @@ class AccessControlIT {
             assertThat(with(server, bare(own), "GET", "health/live").status()).isEqualTo(200);
         }
         try (MemberStore store = AdminPortFixture.memberAlone();
-                AdminServer server = AdminServer.start(store, AdminSettings.of(AdminPortFixture.anyPort(), own, access))) {
+                AdminServer server =
+                        AdminServer.start(store, AdminSettings.of(AdminPortFixture.anyPort(), own, access))) {
             makeCaches(store);
             assertThat(with(server, app, "GET", orders).status()).isEqualTo(200);
             assertThatThrownBy(() -> with(server, bare(own), "GET", users, token))

@@ -426,7 +426,10 @@ class AdminIT {
                 port.call("POST", "/v1/caches", "name=x", "Content-Type", "application/x-www-form-urlencoded"),
                 415,
                 "wrong-media-type");
-        assertProblem(put("a", "x".repeat(AdminPortFixture.MAX_BODY + 1), "Content-Type", "text/plain"), 413, "body-too-large");
+        assertProblem(
+                put("a", "x".repeat(AdminPortFixture.MAX_BODY + 1), "Content-Type", "text/plain"),
+                413,
+                "body-too-large");
         assertThat(put("a", "x".repeat(AdminPortFixture.MAX_BODY), "Content-Type", "text/plain")
                         .status())
                 .isEqualTo(201);
@@ -540,7 +543,9 @@ class AdminIT {
             if (route.path().startsWith("/v1/")
                     || route.path().startsWith("/health/")
                     || route.path().equals("/metrics")) {
-                served.put(route.method() + " " + route.path(), route.permission() + " " + new TreeSet<>(route.parameters()));
+                served.put(
+                        route.method() + " " + route.path(),
+                        route.permission() + " " + new TreeSet<>(route.parameters()));
             }
         }
         assertThat(described).isEqualTo(served);

@@ -74,7 +74,8 @@ final class AdminPortFixture implements AutoCloseable {
 
     /** Closing it closes the store. */
     static AdminPortFixture start(MemberStore store, @Nullable Path access) throws IOException {
-        return new AdminPortFixture(store, AdminServer.start(store, new AdminSettings(anyPort(), null, access, MAX_BODY)));
+        return new AdminPortFixture(
+                store, AdminServer.start(store, new AdminSettings(anyPort(), null, access, MAX_BODY)));
     }
 
     static Path writeAccess(Path file) throws Exception {

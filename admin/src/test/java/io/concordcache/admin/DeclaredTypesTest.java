@@ -52,7 +52,8 @@ class DeclaredTypesTest {
 
     /** Single quotes in the body stand for double quotes. */
     private static String call(String method, String path, String body, String... headers) throws Exception {
-        AdminPortFixture.Response got = port.call(method, "/v1/caches/" + path, body == null ? null : body.replace('\'', '"'), headers);
+        AdminPortFixture.Response got =
+                port.call(method, "/v1/caches/" + path, body == null ? null : body.replace('\'', '"'), headers);
         assertThat(got.status()).as(got.body()).isBetween(200, 204);
         return got.body();
     }

@@ -1,10 +1,10 @@
 package io.concordcache.benchmarks;
 
-import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.GcLog;
 import io.concordcache.benchmarks.member.Seat;
 import io.concordcache.benchmarks.member.Subject.Role;
 import io.concordcache.benchmarks.member.Task;
+import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.ValueType;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,8 +2,8 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.Results.Heap;
 import io.concordcache.benchmarks.Results.Pauses;
-import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.GcLog;
+import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.Work;
 import java.util.ArrayList;

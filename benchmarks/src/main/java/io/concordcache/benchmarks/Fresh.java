@@ -2,8 +2,8 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.Sheet.Figure;
 import io.concordcache.benchmarks.Sheet.Unit;
-import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.Pace;
+import io.concordcache.benchmarks.member.TaskResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

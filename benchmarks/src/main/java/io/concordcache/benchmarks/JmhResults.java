@@ -62,7 +62,8 @@ final class JmhResults {
         for (int entities : new int[] {1, 100}) {
             results.add(
                     figures,
-                    "Hibernate: cache overhead of a transaction with " + entities + (entities == 1 ? " update" : " updates"),
+                    "Hibernate: cache overhead of a transaction with " + entities
+                            + (entities == 1 ? " update" : " updates"),
                     "Concord",
                     "Update.update:p0.50 MEMBER_1 " + entities,
                     "Update.update:p0.50 NONE " + entities);

@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "benchmarks/run",
         description = {
-            "Benchmarks Concord against other caches. Members are local processes that run the same workloads in" + " alternating rounds. Writes results.json, results.md, results.html and tables (.tsv)."
+            "Benchmarks Concord against other caches. Members are local processes that run the same workloads in"
+                    + " alternating rounds. Writes results.json, results.md, results.html and tables (.tsv)."
         },
         sortOptions = false,
         mixinStandardHelpOptions = true,
@@ -80,34 +81,31 @@ final class Main implements Callable<Integer> {
 
     @Option(
             names = "--costs",
-            description =
-                    "cost of a put across all members, Concord and Hazelcast: thread wake-ups, bytes, CPU time")
+            description = "cost of a put across all members, Concord and Hazelcast: thread wake-ups, bytes, CPU time")
     private boolean costs;
 
     @Option(
             names = "--fresh",
-            description =
-                    "client put and get latency on three newly started servers, Concord and Hazelcast;" + " runs for a minute, or --seconds")
+            description = "client put and get latency on three newly started servers, Concord and Hazelcast;"
+                    + " runs for a minute, or --seconds")
     private boolean fresh;
 
     @Option(
             names = "--clients",
-            description =
-                    "read benefit and write cost of near caches in clients of three servers, Concord and" + " Hazelcast; each measurement takes a second, or --seconds")
+            description = "read benefit and write cost of near caches in clients of three servers, Concord and"
+                    + " Hazelcast; each measurement takes a second, or --seconds")
     private boolean clients;
 
     @Option(
             names = "--hot-key",
-            description =
-                    "throughput of one Bucket4j bucket shared by three members, Concord and Hazelcast;"
-                            + " each measurement takes six seconds, or --seconds")
+            description = "throughput of one Bucket4j bucket shared by three members, Concord and Hazelcast;"
+                    + " each measurement takes six seconds, or --seconds")
     private boolean hotKey;
 
     @Option(
             names = "--sessions",
-            description =
-                    "Spring Session reads and saves on three members, Concord and Hazelcast, and in a map; each"
-                            + " measurement takes three seconds, or --seconds")
+            description = "Spring Session reads and saves on three members, Concord and Hazelcast, and in a map; each"
+                    + " measurement takes three seconds, or --seconds")
     private boolean sessions;
 
     @Option(

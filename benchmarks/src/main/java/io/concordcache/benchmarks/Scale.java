@@ -48,7 +48,8 @@ final class Scale {
         return List.of(
                 new Figure("put on the leader", column, median(cluster, Place.LEADER, PUT), Unit.NANOSECONDS),
                 new Figure("put on the newest member", column, median(cluster, Place.NEWEST, PUT), Unit.NANOSECONDS),
-                new Figure("get hit on the newest member", column, median(cluster, Place.NEWEST, GET), Unit.NANOSECONDS));
+                new Figure(
+                        "get hit on the newest member", column, median(cluster, Place.NEWEST, GET), Unit.NANOSECONDS));
     }
 
     private double median(Cluster cluster, Place place, Step step) throws FailedException, InterruptedException {

@@ -60,7 +60,12 @@ final class Targets {
                     Sample::mean,
                     only(Candidate.CAFFEINE_REFERENCE),
                     RatioBound.atMost(5));
-            time("get hit, immutable value" + on, get, Sample::mean, only(Candidate.HAZELCAST), RatioBound.faster(1000));
+            time(
+                    "get hit, immutable value" + on,
+                    get,
+                    Sample::mean,
+                    only(Candidate.HAZELCAST),
+                    RatioBound.faster(1000));
             time("get hit, mutable value" + on, list, Sample::mean, only(Candidate.CAFFEINE), RatioBound.atMost(0.5));
         }
         Series mixed = ours(Work.MIXED, ValueType.STRING, Place.ALL, 2);

@@ -2,10 +2,10 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.Sheet.Figure;
 import io.concordcache.benchmarks.Sheet.Unit;
-import io.concordcache.benchmarks.member.RepeatedPut;
-import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.Load;
 import io.concordcache.benchmarks.member.Relay;
+import io.concordcache.benchmarks.member.RepeatedPut;
+import io.concordcache.benchmarks.member.TaskResult;
 import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.Work;
 import java.io.IOException;

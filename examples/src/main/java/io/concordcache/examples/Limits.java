@@ -110,7 +110,8 @@ public final class Limits {
                 String.valueOf(requests),
                 ledgers.resolve("ledger").toString())) {
             out.printf(
-                    "each customer may make %,d requests a day; %d threads on each instance send requests%n", requests, THREADS);
+                    "each customer may make %,d requests a day; %d threads on each instance send requests%n",
+                    requests, THREADS);
             instances.measure("spend warm-up").join();
             List<Timings> all = instances.measure("spend anna").join();
             List<Timings> refused = instances.measure("refuse anna").join();

@@ -80,8 +80,7 @@ public final class Replay implements Callable<Integer> {
     @Option(
             names = "--members",
             paramLabel = "N",
-            description =
-                    "replay on a cluster of 3, 5 or 7 members, each a local process (default: a single node)")
+            description = "replay on a cluster of 3, 5 or 7 members, each a local process (default: a single node)")
     private @Nullable Integer members;
 
     @Spec

@@ -26,7 +26,11 @@ class ApiPageTest {
             "tracing");
 
     private static List<String> matches(String regex, String text) {
-        return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
+        return Pattern.compile(regex)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
     }
 
     /** Packages and single types, without the prefix {@code io.concordcache.}. */
@@ -49,7 +53,9 @@ class ApiPageTest {
         for (String module : PRODUCT_MODULES) {
             Path base = ROOT.resolve(module).resolve("src/main/java/io/concordcache");
             try (Stream<Path> files = Files.walk(base)) {
-                assertThat(files.filter(Files::isRegularFile).map(Path::getParent).distinct())
+                assertThat(files.filter(Files::isRegularFile)
+                                .map(Path::getParent)
+                                .distinct())
                         .filteredOn(directory -> !api.contains(
                                 base.relativize(directory).toString().replaceAll("[/\\\\]", ".")))
                         .allSatisfy(directory -> assertThat(directory.resolve("package-info.java"))

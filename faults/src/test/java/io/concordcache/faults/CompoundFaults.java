@@ -79,7 +79,8 @@ final class CompoundFaults {
     }
 
     Injected awayAndStall(Fault fault) throws IOException {
-        return away(fault.at(), FailingDisk::blockLogWrites, STAND_MILLIS + (long) (fault.strength() * STAND_MILLIS), true);
+        return away(
+                fault.at(), FailingDisk::blockLogWrites, STAND_MILLIS + (long) (fault.strength() * STAND_MILLIS), true);
     }
 
     /** Acknowledged writes must survive when the stopped members return and the leader does not. */
@@ -246,7 +247,8 @@ final class CompoundFaults {
         List<String> writers =
                 nodes.all().stream().filter(other -> !other.equals(without)).toList();
         Map<String, CompletableFuture<String>> asked = new HashMap<>();
-        long needed = FileCorruptor.segmentStartIndexes(nodes.data(leader)).max().orElse(0);
+        long needed =
+                FileCorruptor.segmentStartIndexes(nodes.data(leader)).max().orElse(0);
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SHORTEN_MILLIS);
         while (FileCorruptor.segmentStartIndexes(nodes.data(leader)).anyMatch(begins -> begins <= needed)) {
             if (System.nanoTime() - end >= 0) {

@@ -208,9 +208,7 @@ record Report(
 
     String markdown() {
         StringBuilder text = new StringBuilder("# Faults\n\n");
-        text.append(isGood() ? "Passed: " : "**Failed**: ")
-                .append(summary())
-                .append(".\n\n");
+        text.append(isGood() ? "Passed: " : "**Failed**: ").append(summary()).append(".\n\n");
         text.append("| | |\n|---|---|\n");
         row(text, "members, clients", members + ", " + clients);
         row(text, "read leases", Objects.requireNonNullElse(leases, ""));
@@ -233,7 +231,11 @@ record Report(
         text.append("| fault | description | count | recovery p50 | p99 | max |\n|---|---|--:|--:|--:|--:|\n");
         byKind().forEach((kind, of) -> {
             long[] recovery = recoveries(of);
-            text.append("| `").append(kind).append("` | ").append(description(kind)).append(" | ");
+            text.append("| `")
+                    .append(kind)
+                    .append("` | ")
+                    .append(description(kind))
+                    .append(" | ");
             text.append(of.size())
                     .append(" | ")
                     .append(percentile(recovery, 0.5))
@@ -254,8 +256,9 @@ record Report(
                 .append(percentile(all, 1))
                 .append(" |\n");
         if (!growth.isEmpty()) {
-            text.append("\n## Resource growth\n\n| process | resource | samples | first | last | per hour | in the second half |\n"
-                    + "|---|---|--:|--:|--:|--:|--:|\n");
+            text.append(
+                    "\n## Resource growth\n\n| process | resource | samples | first | last | per hour | in the second half |\n"
+                            + "|---|---|--:|--:|--:|--:|--:|\n");
             for (Growth each : growth) {
                 text.append(String.format(
                         Locale.ROOT,

@@ -101,7 +101,9 @@ class ReportTest {
     @Test
     void theTimelineIsSelfContained() {
         String page = Timeline.html(
-                report(7, anomaly()), counts(), List.of(new Timeline.LeaderChange(100, "m1"), new Timeline.LeaderChange(9_000, "m1")));
+                report(7, anomaly()),
+                counts(),
+                List.of(new Timeline.LeaderChange(100, "m1"), new Timeline.LeaderChange(9_000, "m1")));
         assertThat(page).startsWith("<!doctype html>").endsWith("</html>\n").doesNotContain("http");
         assertThat(page)
                 .contains("prefers-color-scheme: dark")

@@ -306,7 +306,8 @@ final class Run {
                 .filter(said -> !said.isEmpty())
                 .collect(Collectors.joining("; "));
         if (!late.isEmpty()) {
-            throw new Injector.ViolationException("not recovered " + RECOVERY_SECONDS + " s after " + fault + ": " + late);
+            throw new Injector.ViolationException(
+                    "not recovered " + RECOVERY_SECONDS + " s after " + fault + ": " + late);
         }
         return System.nanoTime();
     }

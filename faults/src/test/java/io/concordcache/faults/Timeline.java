@@ -70,7 +70,8 @@ final class Timeline {
                 + Text.html(report.summary())
                 + ".</p>\n<p class=\"key\"><i class=\"ok\"></i>operations per second that were"
                 + " answered <i class=\"no\"></i>failed without effect <i class=\"un\"></i>outcome unknown <i class=\"cut\"></i>a"
-                + " fault <i class=\"rec\"></i>recovery <i class=\"lead\"></i>a new leader. Hover for details.</p>\n<div class=\"scroll\"><svg viewBox=\"0 0 " + (LEFT + WIDTH + 20) + " "
+                + " fault <i class=\"rec\"></i>recovery <i class=\"lead\"></i>a new leader. Hover for details.</p>\n<div class=\"scroll\"><svg viewBox=\"0 0 "
+                + (LEFT + WIDTH + 20) + " "
                 + height
                 + "\" role=\"img\" aria-label=\"operations of each process over time, with faults\">\n" + svg
                 + "</svg></div>\n" + table() + "</body></html>\n";

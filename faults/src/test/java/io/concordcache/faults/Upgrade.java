@@ -66,8 +66,8 @@ final class Upgrade {
                 Map.of("--members", 3L, "--seconds", 8L, "--rate", 600L, "--seed", System.nanoTime() & 0xffffff));
         for (int i = 0; i < args.length; i += 2) {
             if (!options.containsKey(args[i]) || i + 1 == args.length || !args[i + 1].matches("[1-9]\\d{0,8}")) {
-                System.err.println(
-                        "faults/upgrade: " + args[i] + " is not an option, or needs a positive number; see faults/upgrade --help");
+                System.err.println("faults/upgrade: " + args[i]
+                        + " is not an option, or needs a positive number; see faults/upgrade --help");
                 System.exit(2);
             }
             options.put(args[i], Long.parseLong(args[i + 1]));

@@ -119,7 +119,8 @@ final class Worker implements Runnable {
 
     /** Reads every key that may have been written since this time; returns {@code ok}, or names the key that failed. */
     String readWrittenSince(long sinceNanos) {
-        for (OperationMix.Group group : List.of(OperationMix.Group.SINGLE, OperationMix.Group.NEAR, OperationMix.Group.LARGE)) {
+        for (OperationMix.Group group :
+                List.of(OperationMix.Group.SINGLE, OperationMix.Group.NEAR, OperationMix.Group.LARGE)) {
             for (Key key : place.keys.since(group, sinceNanos, System.nanoTime())) {
                 try {
                     read(key, ReadLevel.LINEARIZABLE);
@@ -157,7 +158,8 @@ final class Worker implements Runnable {
         padding = PADDING + "x".repeat(size);
         int done = 0;
         for (int i = 0; i < count; i++) {
-            Key key = place.keys.take(OperationMix.Group.LARGE, i % OperationMix.Group.LARGE.slots(), System.nanoTime());
+            Key key =
+                    place.keys.take(OperationMix.Group.LARGE, i % OperationMix.Group.LARGE.slots(), System.nanoTime());
             try {
                 put(key, Condition.ANY, Op.Kind.PUT, Command.Returning.NOTHING, 0);
                 read(key, ReadLevel.LINEARIZABLE);
@@ -289,7 +291,8 @@ final class Worker implements Runnable {
     // Reads
 
     private Op found(Op read, @Nullable Entry entry) {
-        Op ended = read.ended(System.nanoTime(), Op.Outcome.OK).with("found", entry == null ? "" : withoutPadding(entry.value()));
+        Op ended = read.ended(System.nanoTime(), Op.Outcome.OK)
+                .with("found", entry == null ? "" : withoutPadding(entry.value()));
         return entry == null ? ended : ended.with("version", entry.version());
     }
 
@@ -365,7 +368,8 @@ final class Worker implements Runnable {
         long began = ops.get(0).began();
         if (outcome.status() == Outcome.Status.LOCKED || outcome.status() == Outcome.Status.NO_CACHE) {
             journal.notDone(began, System.nanoTime());
-            journal.violation("nothing is locked or destroyed, but the status was " + outcome.status() + ": " + ops.get(0));
+            journal.violation(
+                    "nothing is locked or destroyed, but the status was " + outcome.status() + ": " + ops.get(0));
             throw new StepAbortedException();
         }
         return outcome;

@@ -118,16 +118,26 @@ public final class ConcordRegionFactory implements RegionFactory {
         RegionSettings settings = RegionSettings.of(configValues);
         if (settings.onUnavailable() == FailurePolicy.OUTBOX && options.isMultiTenancyEnabled()) {
             throw new CacheException(
-                    RegionSettings.PREFIX + "on-unavailable=outbox needs a single database, but each tenant has its own; use fail or degrade");
+                    RegionSettings.PREFIX
+                            + "on-unavailable=outbox needs a single database, but each tenant has its own; use fail or degrade");
         }
         CompletableFuture<StoreConnection> store = new CompletableFuture<>();
         Thread opening = new Thread(() -> open(settings, store), "concord-hibernate-open");
         opening.setDaemon(true);
         opening.start();
         ValueCodec values = new ValueCodec(
-                settings.namespace(), options.isStructuredCacheEntriesEnabled(), new ResultColumnsConverter(), () -> store()::classFilter, this::sessionFactory);
+                settings.namespace(),
+                options.isStructuredCacheEntriesEnabled(),
+                new ResultColumnsConverter(),
+                () -> store()::classFilter,
+                this::sessionFactory);
         started = new Started(
-                options, settings, store, values, new KeyCodec(values::keyMarshaller), new SharedTransaction.JtaRegistry<>());
+                options,
+                settings,
+                store,
+                values,
+                new KeyCodec(values::keyMarshaller),
+                new SharedTransaction.JtaRegistry<>());
     }
 
     private static void open(RegionSettings settings, CompletableFuture<StoreConnection> store) {

@@ -220,7 +220,8 @@ record ResultColumns(
             return (CachedJdbcValuesMetadata)
                     CachedJdbcValuesMetadata.class.getConstructors()[0].newInstance(arguments);
         } catch (ReflectiveOperationException e) {
-            throw new MarshalException("cannot create the column metadata of a native query in this version of Hibernate", e);
+            throw new MarshalException(
+                    "cannot create the column metadata of a native query in this version of Hibernate", e);
         }
     }
 }

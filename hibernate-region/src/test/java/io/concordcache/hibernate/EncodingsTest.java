@@ -1,8 +1,8 @@
 package io.concordcache.hibernate;
 
-import io.concordcache.hibernate.codec.TupleCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.codec.TupleCodec;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;

@@ -1,11 +1,11 @@
 package io.concordcache.hibernate;
 
-import io.concordcache.hibernate.store.StoreConnection;
 import static io.concordcache.hibernate.Databases.selects;
 import static io.concordcache.raft.member.Ballast.LARGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.Ballast;
 import io.concordcache.raft.member.SmallStores;
@@ -58,7 +58,8 @@ class FullStoreTest {
                 sql("insert into LooseItem (id, name) values (1, 'old')");
                 assertThat(names()).containsOnly("old");
                 atStart.close();
-                await().until(() -> stores.store().cache("hibernate:" + Fact.class.getName()) != null); // without being used
+                await().until(() ->
+                        stores.store().cache("hibernate:" + Fact.class.getName()) != null); // without being used
                 awaitHits();
                 commitsSucceedAndLeaveNothingStale(stores.store());
                 awaitHits();

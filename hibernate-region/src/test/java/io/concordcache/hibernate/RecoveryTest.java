@@ -1,10 +1,10 @@
 package io.concordcache.hibernate;
 
-import io.concordcache.hibernate.transaction.TransactionSync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.store.OutcomeUnknownException;

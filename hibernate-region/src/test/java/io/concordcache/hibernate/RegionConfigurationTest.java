@@ -1,12 +1,12 @@
 package io.concordcache.hibernate;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.concordcache.hibernate.config.RegionConfiguration;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.store.StoreConnection;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.SettingsHolder;

@@ -1,8 +1,8 @@
 package io.concordcache.hibernate;
 
-import io.concordcache.hibernate.config.RegionSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.local.LocalStore;
@@ -102,14 +102,16 @@ class SettingsChangeTest {
         "serialization.filter=strict&serialization.allow=io.concordcache.hibernate.*, true"
     })
     void theStoresFilterApplies(String query, boolean taken) {
-        assertThat(acceptsAnyClass(Map.of(RegionSettings.PREFIX + "uri", "concord:local?cluster.name=following&" + query)))
+        assertThat(acceptsAnyClass(
+                        Map.of(RegionSettings.PREFIX + "uri", "concord:local?cluster.name=following&" + query)))
                 .isEqualTo(taken);
     }
 
     @Test
     void theSessionFactorysFilterTakesPrecedence() {
         String filter = RegionSettings.PREFIX + "serialization-filter";
-        assertThat(acceptsAnyClass(Map.of(RegionSettings.PREFIX + "store", store))).isTrue();
+        assertThat(acceptsAnyClass(Map.of(RegionSettings.PREFIX + "store", store)))
+                .isTrue();
         assertThat(acceptsAnyClass(Map.of(RegionSettings.PREFIX + "store", store, filter, "strict")))
                 .isFalse();
         String strict = "concord:local?cluster.name=following&serialization.filter=strict";

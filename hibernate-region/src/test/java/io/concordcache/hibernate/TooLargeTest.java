@@ -1,9 +1,9 @@
 package io.concordcache.hibernate;
 
-import io.concordcache.hibernate.store.StoreConnection;
 import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.store.StoreConnection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;

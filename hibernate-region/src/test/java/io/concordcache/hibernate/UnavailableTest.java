@@ -65,7 +65,9 @@ class UnavailableTest {
         long asked = cut.calls();
         assertThat(name(behind)).isEqualTo("old");
         assertThat(name(behind)).isEqualTo("old");
-        assertThat(cut.calls() - asked).as("calls to the store during the outage").isZero();
+        assertThat(cut.calls() - asked)
+                .as("calls to the store during the outage")
+                .isZero();
         other.inTransaction(session -> session.find(Item.class, 1L).name = "new");
         assertThat(name(behind)).isEqualTo("new");
         cut.endOutage();

@@ -1,9 +1,9 @@
 package io.concordcache.hibernate;
 
-import io.concordcache.hibernate.codec.ValueCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Entry;

@@ -106,7 +106,8 @@ public record AnnotationSettings(
             case "run-method" -> OnUnavailable.RUN_METHOD;
             case "fail" -> OnUnavailable.FAIL;
             default ->
-                throw new IllegalArgumentException(ON_UNAVAILABLE + " is '" + text + "'; it must be run-method or fail");
+                throw new IllegalArgumentException(
+                        ON_UNAVAILABLE + " is '" + text + "'; it must be run-method or fail");
         };
     }
 

@@ -127,7 +127,10 @@ final class AsyncCompletions implements AutoCloseable {
             try {
                 action.accept(null, unwrapped(failure));
             } catch (RuntimeException | Error e) {
-                LOG.log(System.Logger.Level.WARNING, "the cache update after an asynchronous method's exception failed", e);
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "the cache update after an asynchronous method's exception failed",
+                        e);
             }
         }
 

@@ -81,7 +81,8 @@ public final class CacheMethods implements AutoCloseable {
     private PreparedMethod<?> prepare(Method method, Class<?> type) {
         CacheMethod<?> resolved = CacheMethod.of(method, type);
         if (resolved == null) {
-            throw new CacheException(MethodNames.of(method) + " has no cache annotation, and neither does " + type.getName());
+            throw new CacheException(
+                    MethodNames.of(method) + " has no cache annotation, and neither does " + type.getName());
         }
         PreparedMethod<?> made = new PreparedMethod<>(resolved);
         PreparedMethod<?> other = prepared.computeIfAbsent(type, each -> new ConcurrentHashMap<>())

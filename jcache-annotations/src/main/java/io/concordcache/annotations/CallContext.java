@@ -76,7 +76,8 @@ final class CallContext<A extends Annotation> implements CacheKeyInvocationConte
         if (type.isInstance(this)) {
             return type.cast(this);
         }
-        throw new IllegalArgumentException("the invocation context of " + method + " cannot be unwrapped to " + type.getName());
+        throw new IllegalArgumentException(
+                "the invocation context of " + method + " cannot be unwrapped to " + type.getName());
     }
 
     @Override

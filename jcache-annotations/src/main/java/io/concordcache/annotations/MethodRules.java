@@ -89,7 +89,8 @@ public final class MethodRules {
         List<String> problems = new ArrayList<>();
         List<AnnotationModel> ofClass = type.annotations();
         if (ofClass.size() > 1) {
-            problems.add(type.name() + ": the class has " + names(ofClass) + "; a class may have only one cache annotation");
+            problems.add(
+                    type.name() + ": the class has " + names(ofClass) + "; a class may have only one cache annotation");
         }
         for (AnnotationModel annotation : ofClass) {
             if (type.methods().stream().noneMatch(method -> appliesTo(annotation, method))) {
@@ -167,8 +168,9 @@ public final class MethodRules {
             checkOnce(annotation);
             checkParameters(annotation.kind());
             if (annotation.kind() != Kind.RESULT && !annotation.afterInvocation() && annotation.exceptionLists()) {
-                add(annotation.kind()
-                        + " with afterInvocation=false acts before the method can throw; remove its exception lists or afterInvocation=false");
+                add(
+                        annotation.kind()
+                                + " with afterInvocation=false acts before the method can throw; remove its exception lists or afterInvocation=false");
             }
             if (annotation.kind() != Kind.REMOVE_ALL && !annotation.ownKeyGenerator() && !generatorOfClass) {
                 checkKeys();

@@ -35,7 +35,8 @@ final class ResolvedMethod<A extends Annotation> {
         generator = method.keyGenerator() == CacheKeyGenerator.class ? null : components.get(method.keyGenerator());
         resolver = requireResult(factory.getCacheResolver(method), factory, "getCacheResolver");
         exceptionResolver = method.cachesExceptions()
-                ? requireResult(factory.getExceptionCacheResolver(asCacheResultMethod()), factory, "getExceptionCacheResolver")
+                ? requireResult(
+                        factory.getExceptionCacheResolver(asCacheResultMethod()), factory, "getExceptionCacheResolver")
                 : null;
         meter = meters.meterOf(method);
     }
@@ -119,7 +120,8 @@ final class ResolvedMethod<A extends Annotation> {
      * @param key null for all entries
      * @param transaction if not null, the invalidation is repeated when it completes
      */
-    void invalidateIfCreated(CallContext<A> call, @Nullable GeneratedCacheKey key, @Nullable TransactionScope transaction) {
+    void invalidateIfCreated(
+            CallContext<A> call, @Nullable GeneratedCacheKey key, @Nullable TransactionScope transaction) {
         if (transaction != null) {
             transaction.afterCompletion(method.getCacheName(), () -> invalidateIfCreated(call, key, null));
         }

@@ -86,13 +86,14 @@ final class ResultHandler<A extends Annotation> {
         }
         CompletionStage<?> following = (CompletionStage<?>) result;
         return SingleFlight.stage(() -> following)
-                .exceptionallyCompose(
-                        failure -> !tracked.hasRun && outages.tolerates(AsyncCompletions.unwrapped(failure), resolved.meter)
+                .exceptionallyCompose(failure ->
+                        !tracked.hasRun && outages.tolerates(AsyncCompletions.unwrapped(failure), resolved.meter)
                                 ? SingleFlight.stage(invocation::proceed)
                                 : CompletableFuture.failedFuture(failure));
     }
 
-    private @Nullable Object result(CallContext<A> call, GeneratedCacheKey key, Invocation invocation) throws Exception {
+    private @Nullable Object result(CallContext<A> call, GeneratedCacheKey key, Invocation invocation)
+            throws Exception {
         Cache<GeneratedCacheKey, Object> cache =
                 method.skipGet() ? resolved.cacheToChange(call) : resolved.cacheUnlessFull(resolved.resolver, call);
         if (cache == null) {
@@ -124,7 +125,8 @@ final class ResultHandler<A extends Annotation> {
                 : flights.run(cache, key, once, computation);
     }
 
-    private @Nullable Object withoutCache(CallContext<A> call, GeneratedCacheKey key, Invocation invocation) throws Exception {
+    private @Nullable Object withoutCache(CallContext<A> call, GeneratedCacheKey key, Invocation invocation)
+            throws Exception {
         resolved.meter.fallback();
         Object result = invocation.proceed();
         if (!method.skipGet()) {
@@ -283,10 +285,9 @@ final class ResultHandler<A extends Annotation> {
             return;
         }
         if (result instanceof Future || result instanceof CompletionStage) {
-            throw new CacheException(
-                    method + " returned a " + result.getClass().getName()
-                            + ", which cannot be cached; declare CompletionStage, CompletableFuture or Future, and the value"
-                            + " is cached on completion");
+            throw new CacheException(method + " returned a " + result.getClass().getName()
+                    + ", which cannot be cached; declare CompletionStage, CompletableFuture or Future, and the value"
+                    + " is cached on completion");
         }
         var unused = resolved.putValue(cache, () -> load.prepare().apply(result).getAsBoolean(), result, "its result");
     }

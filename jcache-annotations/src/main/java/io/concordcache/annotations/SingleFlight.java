@@ -225,7 +225,8 @@ final class SingleFlight {
         }
     }
 
-    private static @Nullable Object computeWithClusterLock(FlightKey place, ComputeOnce once, Loader search) throws Exception {
+    private static @Nullable Object computeWithClusterLock(FlightKey place, ComputeOnce once, Loader search)
+            throws Exception {
         Cache<GeneratedCacheKey, String> locks = unlessFull(() -> locks(place.cache, once.deadlineMillis()));
         if (locks == null) {
             return search.compute();
@@ -282,7 +283,8 @@ final class SingleFlight {
         } catch (RuntimeException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "could not release the lock for " + key + " in the cache '" + locks.getName() + "'; it expires at its deadline",
+                    "could not release the lock for " + key + " in the cache '" + locks.getName()
+                            + "'; it expires at its deadline",
                     e);
         }
     }
@@ -319,6 +321,8 @@ final class SingleFlight {
         if (failure instanceof Error error) {
             throw error;
         }
-        return failure instanceof Exception exception ? exception : new CacheException("the method threw a Throwable that is neither an Exception nor an Error", failure);
+        return failure instanceof Exception exception
+                ? exception
+                : new CacheException("the method threw a Throwable that is neither an Exception nor an Error", failure);
     }
 }

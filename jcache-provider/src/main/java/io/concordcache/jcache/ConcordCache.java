@@ -2,8 +2,8 @@ package io.concordcache.jcache;
 
 import io.concordcache.jcache.event.EventDispatcher;
 import io.concordcache.jcache.management.CacheStatistics;
-import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.CacheClient;
+import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.Failures;
 import io.concordcache.jcache.operation.LoadCounters;
 import io.concordcache.jcache.operation.ProcessorPath;
@@ -684,7 +684,8 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         if (type.isInstance(mutable)) {
             return type.cast(mutable);
         }
-        throw new IllegalArgumentException("the configuration of a Concord cache is not an instance of " + type.getName());
+        throw new IllegalArgumentException(
+                "the configuration of a Concord cache is not an instance of " + type.getName());
     }
 
     @Override

@@ -247,7 +247,8 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             if (genericTypes.length == 2) {
                 declareValueType(cacheName, genericTypes[1]);
             }
-            try (UserObjectFactory factory = new UserObjectFactory(cacheName)) { // before anything is written to the store
+            try (UserObjectFactory factory =
+                    new UserObjectFactory(cacheName)) { // before anything is written to the store
                 UserObjects<K, V> objects = UserObjects.of(complete, factory);
                 DefinitionRequest request = DefinitionTranslator.request(
                         cacheName, complete, !byCode.isEternal(), objects.expiry(), settings);
@@ -333,7 +334,8 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
 
     private static void checkType(String cacheName, String what, Class<?> asked, Class<?> declared) {
         if (!asked.equals(declared)) {
-            throw new ClassCastException("the cache '" + cacheName + "' has " + what + "s of " + declared.getName() + ", but the requested type is " + asked.getName());
+            throw new ClassCastException("the cache '" + cacheName + "' has " + what + "s of " + declared.getName()
+                    + ", but the requested type is " + asked.getName());
         }
     }
 
@@ -433,7 +435,8 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             return typeName == null ? Object.class : Class.forName(typeName, false, loader);
         } catch (ClassNotFoundException e) {
             throw new CacheException(
-                    "the cache '" + cacheName + "' uses the type " + typeName + ", which the class loader of this cache manager cannot find",
+                    "the cache '" + cacheName + "' uses the type " + typeName
+                            + ", which the class loader of this cache manager cannot find",
                     e);
         }
     }

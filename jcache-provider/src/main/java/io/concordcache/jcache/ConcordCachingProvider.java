@@ -156,7 +156,8 @@ public final class ConcordCachingProvider implements CachingProvider {
             throw new CacheException(e.getMessage(), e);
         }
         try {
-            NodeRegistry.Node node = NodeRegistry.open(uri, ownerOfStore(uri, loader, settings.node()), settings.node());
+            NodeRegistry.Node node =
+                    NodeRegistry.open(uri, ownerOfStore(uri, loader, settings.node()), settings.node());
             return new ConcordCacheManager(this, uri, loader, properties, settings, new PendingStore(node));
         } catch (StartException e) {
             throw new CacheException(e.getMessage(), e);

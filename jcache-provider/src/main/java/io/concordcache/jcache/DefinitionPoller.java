@@ -97,7 +97,8 @@ final class DefinitionPoller {
         List<CacheInfo> all = store.caches();
         logChanges(all);
         for (OpenCache<?, ?> cache : open) {
-            cache.applyDefinition(all.stream().filter(cache::matches).findFirst().orElse(null));
+            cache.applyDefinition(
+                    all.stream().filter(cache::matches).findFirst().orElse(null));
         }
     }
 

@@ -33,7 +33,8 @@ final class ManagerCleanup {
     /** Called when the manager has been garbage collected. */
     void closeAbandoned() {
         if (!ended.get()) {
-            LOG.warn("a cache manager of {} was never closed; closing it now because its application was unloaded", uri);
+            LOG.warn(
+                    "a cache manager of {} was never closed; closing it now because its application was unloaded", uri);
             DetachedContext.thread("concord-forgotten", this::close).start();
         }
     }

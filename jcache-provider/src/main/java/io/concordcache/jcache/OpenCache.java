@@ -5,8 +5,8 @@ import io.concordcache.jcache.event.EventDispatcher;
 import io.concordcache.jcache.event.ListenerRegistration;
 import io.concordcache.jcache.management.CacheBeans;
 import io.concordcache.jcache.management.CacheStatistics;
-import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.CacheClient;
+import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.ExpiryEvaluator;
 import io.concordcache.jcache.operation.Failures;
 import io.concordcache.jcache.operation.KeyLocks;
@@ -237,7 +237,8 @@ final class OpenCache<K, V> {
             if (isDestroyed()) {
                 closeSoon();
             }
-        } else if (store.updateDefinition(now.definition()) && !DefinitionTranslator.applyExpiry(expiry, now.definition())) {
+        } else if (store.updateDefinition(now.definition())
+                && !DefinitionTranslator.applyExpiry(expiry, now.definition())) {
             LOG.warn(
                     "the entries of cache '{}' expire {} now, but this node lacks that policy; its writes keep the previous expiry",
                     name,

@@ -135,7 +135,8 @@ final class StoreView implements CacheStore {
 
     private static Command.Batch withCacheId(Command.Batch batch, long now) {
         return new Command.Batch(
-                now, batch.writes().stream().map(write -> withCacheId(write, now)).toList());
+                now,
+                batch.writes().stream().map(write -> withCacheId(write, now)).toList());
     }
 
     @Override

@@ -29,7 +29,8 @@ record UserObjects<K, V>(
                 ExpiryEvaluator.of(factory.create(configuration.getExpiryPolicyFactory(), "expiry policy"));
         Factory<CacheLoader<K, V>> loader = configuration.getCacheLoaderFactory();
         Factory<CacheWriter<? super K, ? super V>> writer = configuration.getCacheWriterFactory();
-        @Nullable UserObject<CacheLoader<K, V>> loading = loader == null ? null : factory.create(loader, "cache loader");
+        @Nullable
+        UserObject<CacheLoader<K, V>> loading = loader == null ? null : factory.create(loader, "cache loader");
         @Nullable
         UserObject<CacheWriter<? super K, ? super V>> writing =
                 writer == null ? null : factory.create(writer, "cache writer");

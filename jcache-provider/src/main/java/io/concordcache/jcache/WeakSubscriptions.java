@@ -58,7 +58,10 @@ final class WeakSubscriptions {
                 subscription = store.subscribe(cacheId, new WeakListener(this));
                 listener.missed();
             } catch (StoreException e) {
-                LOG.warn("a listener of cache '{}' could not resubscribe, and receives no events until the cache is reopened", name, e);
+                LOG.warn(
+                        "a listener of cache '{}' could not resubscribe, and receives no events until the cache is reopened",
+                        name,
+                        e);
             }
         }
 

@@ -8,8 +8,8 @@ import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.SecuritySettings;
+import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -61,7 +61,8 @@ class AccessTest {
                         "certificate view read *"));
         server = MemberStore.start(MemberSettings.memory()
                 .with(new ClusterSettings(member, List.of(member), false))
-                .with(SecuritySettings.of(AUTHORITY.write(directory.resolve("one"), AUTHORITY.issue("one", "127.0.0.1")))
+                .with(SecuritySettings.of(
+                                AUTHORITY.write(directory.resolve("one"), AUTHORITY.issue("one", "127.0.0.1")))
                         .withAccess(access)));
     }
 

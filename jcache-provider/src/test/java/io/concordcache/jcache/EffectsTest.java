@@ -101,7 +101,10 @@ class EffectsTest extends JCacheFixture {
         Recorder recorder = new Recorder();
         Cache<String, Integer> cache = create(types().readThrough(new SingletonFactory<>(loader))
                 .writeThrough(new SingletonFactory<>(writer))
-                .expiry(asked ? new SingletonFactory<>(new CustomPolicy()) : CreatedExpiryPolicy.factoryOf(Duration.ONE_DAY)));
+                .expiry(
+                        asked
+                                ? new SingletonFactory<>(new CustomPolicy())
+                                : CreatedExpiryPolicy.factoryOf(Duration.ONE_DAY)));
         if (present) {
             cache.put("k", 1);
             writer.order.clear();

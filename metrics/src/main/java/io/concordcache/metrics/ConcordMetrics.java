@@ -215,7 +215,8 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                 timers.put(
                         use,
                         Timer.builder("concord.cache.call")
-                                .description("Latency of cache calls by this process; recorded only if the cache has statistics enabled")
+                                .description(
+                                        "Latency of cache calls by this process; recorded only if the cache has statistics enabled")
                                 .tags(tags.and("cache", cache, "call", lower(use)))
                                 .serviceLevelObjectives(CALL_BUCKETS)
                                 .register(registry));
@@ -252,12 +253,32 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                             () -> member(of -> of.role() == role ? 1 : 0)));
                 }
             }
-            memberGauge("concord.member.serving", "1 while this member can serve requests, else 0", null, of -> of.serves() ? 1 : 0);
+            memberGauge(
+                    "concord.member.serving",
+                    "1 while this member can serve requests, else 0",
+                    null,
+                    of -> of.serves() ? 1 : 0);
             memberGauge("concord.raft.term", "Current Raft term", null, MemberMetrics::term);
-            memberGauge("concord.raft.last.index", "Index of the last entry in this member's log", null, MemberMetrics::lastIndex);
-            memberGauge("concord.raft.commit.index", "Index of the last entry known to be committed", null, MemberMetrics::commitIndex);
-            memberGauge("concord.raft.applied.index", "Index of the last entry applied by this member", null, MemberMetrics::appliedIndex);
-            memberGauge("concord.raft.lag.entries", "Committed entries that this member has not applied yet", null, MemberMetrics::lagEntries);
+            memberGauge(
+                    "concord.raft.last.index",
+                    "Index of the last entry in this member's log",
+                    null,
+                    MemberMetrics::lastIndex);
+            memberGauge(
+                    "concord.raft.commit.index",
+                    "Index of the last entry known to be committed",
+                    null,
+                    MemberMetrics::commitIndex);
+            memberGauge(
+                    "concord.raft.applied.index",
+                    "Index of the last entry applied by this member",
+                    null,
+                    MemberMetrics::appliedIndex);
+            memberGauge(
+                    "concord.raft.lag.entries",
+                    "Committed entries that this member has not applied yet",
+                    null,
+                    MemberMetrics::lagEntries);
             memberGauge(
                     "concord.raft.lag",
                     "Time for which this member may have missed updates",
@@ -268,8 +289,16 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                     "Time since this member learned of the current leader; 0 without a leader",
                     "seconds",
                     of -> seconds(of.leaderMillis()));
-            own.add(counter("concord.raft.elections", "Leader changes seen by this member", tags, () -> member(MemberMetrics::elections)));
-            memberGauge("concord.read.leased", "1 while this member serves reads locally under a lease, else 0", null, of -> of.leased() ? 1 : 0);
+            own.add(counter(
+                    "concord.raft.elections",
+                    "Leader changes seen by this member",
+                    tags,
+                    () -> member(MemberMetrics::elections)));
+            memberGauge(
+                    "concord.read.leased",
+                    "1 while this member serves reads locally under a lease, else 0",
+                    null,
+                    of -> of.leased() ? 1 : 0);
             own.add(counter(
                     "concord.read.barriers",
                     "Quorum round trips performed for reads",
@@ -297,7 +326,8 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                     null,
                     of -> of.clients().waiting());
             memberGauge("concord.log.size", "Size of the Raft log on disk", "bytes", MemberMetrics::logBytes);
-            memberGauge("concord.snapshot.size", "Size of the snapshots on disk", "bytes", MemberMetrics::snapshotBytes);
+            memberGauge(
+                    "concord.snapshot.size", "Size of the snapshots on disk", "bytes", MemberMetrics::snapshotBytes);
         }
 
         private static double seconds(long millis) {
@@ -372,7 +402,8 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                     timers.values().forEach(registry::remove);
                 }
             });
-            syncMeters(cacheMeters, now.caches.keySet(), name -> bindCache(Objects.requireNonNull(now.caches.get(name))));
+            syncMeters(
+                    cacheMeters, now.caches.keySet(), name -> bindCache(Objects.requireNonNull(now.caches.get(name))));
             syncMeters(engineMeters, now.engine.keySet(), this::bindEngine);
         }
 
@@ -409,7 +440,8 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             Tags with = tags.and("cache", name);
             List<Meter> meters = new ArrayList<>();
             if (cache.stored() != null) {
-                meters.add(gauge("concord.cache.entries", "Number of entries", null, with, () -> stored(name, Stored::entries)));
+                meters.add(gauge(
+                        "concord.cache.entries", "Number of entries", null, with, () -> stored(name, Stored::entries)));
                 meters.add(gauge(
                         "concord.cache.size",
                         "Size of keys and values",

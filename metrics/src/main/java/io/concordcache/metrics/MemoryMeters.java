@@ -34,8 +34,16 @@ final class MemoryMeters {
             all.bytes("used", USED, tags.and("area", "data"), MemoryUse::dataBytes);
             all.bytes("data.limit", "The part of the budget for replicated data", tags, MemoryUse::dataLimitBytes);
             all.bytes("evictable", "Replicated data that eviction can free", tags, MemoryUse::evictableBytes);
-            all.count("evictions", "Entries that this member, as the leader, evicted to stay within the budget", tags, MemoryUse::evictions);
-            all.count("refused.writes", "Writes that this member, as the leader, rejected because the store was full", tags, MemoryUse::refusedWrites);
+            all.count(
+                    "evictions",
+                    "Entries that this member, as the leader, evicted to stay within the budget",
+                    tags,
+                    MemoryUse::evictions);
+            all.count(
+                    "refused.writes",
+                    "Writes that this member, as the leader, rejected because the store was full",
+                    tags,
+                    MemoryUse::refusedWrites);
         }
         return all.meters;
     }

@@ -75,8 +75,8 @@ record Flag(
                 | ClassCastException
                 | NumberFormatException
                 | UnsupportedOperationException e) {
-            throw new ParseError(
-                    "flag '" + key + "' looks like JSON, but is not valid JSON or not a valid flag definition: " + e.getMessage());
+            throw new ParseError("flag '" + key
+                    + "' looks like JSON, but is not valid JSON or not a valid flag definition: " + e.getMessage());
         }
     }
 

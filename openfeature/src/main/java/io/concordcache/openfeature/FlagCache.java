@@ -58,7 +58,8 @@ final class FlagCache implements AutoCloseable {
     private final AtomicBoolean retryScheduled = new AtomicBoolean();
 
     /** Has a thread only while there is work. */
-    private final ScheduledThreadPoolExecutor worker = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-flag-events"));
+    private final ScheduledThreadPoolExecutor worker =
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-flag-events"));
 
     private volatile @Nullable ConcordCache<String, Object> current;
 

@@ -1,9 +1,5 @@
 package io.concordcache.raft;
 
-import com.tngtech.archunit.lang.CompositeArchRule;
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
-import java.util.List;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -19,8 +15,10 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.Timer;
@@ -31,6 +29,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The packages of this module and the dependencies that each may have. */
 @AnalyzeClasses(packages = "io.concordcache.raft", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -220,7 +220,13 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule MEMBER_IS_LAYERED = layered(
-            "member.memory", "member.replica", "member.identity", "member.read", "member.admin", "member.rpc", "member");
+            "member.memory",
+            "member.replica",
+            "member.identity",
+            "member.read",
+            "member.admin",
+            "member.rpc",
+            "member");
 
     @ArchTest
     static final ArchRule THE_ADAPTER_IS_LAYERED = layered(
@@ -257,22 +263,14 @@ class ArchitectureTest {
     /** One slice per top-level class, in the packages that make up members and clients. */
     private static final SliceAssignment CLASSES = new SliceAssignment() {
         private static final Set<String> PACKAGES = Set.of(
-                "settings",
-                "commit",
-                "ratis",
-                "member",
-                "membership",
-                "client",
-                "near",
-                "evict",
-                "lease",
-                "tls");
+                "settings", "commit", "ratis", "member", "membership", "client", "near", "evict", "lease", "tls");
 
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
             if (!type.getPackageName().startsWith(R)
-                    || !PACKAGES.contains(type.getPackageName().substring(R.length()).replaceFirst("\\..*", ""))
- || type.getPackageName().equals(R + "ratis.log")) {
+                    || !PACKAGES.contains(
+                            type.getPackageName().substring(R.length()).replaceFirst("\\..*", ""))
+                    || type.getPackageName().equals(R + "ratis.log")) {
                 return SliceIdentifier.ignore();
             }
             JavaClass outermost = type;

@@ -63,7 +63,9 @@ final class BackupCommands {
         @Option(names = "--check", description = "only verify the backup and list its contents")
         private boolean check;
 
-        @Option(names = "--replace", description = "replace existing caches of the same names, discarding their entries")
+        @Option(
+                names = "--replace",
+                description = "replace existing caches of the same names, discarding their entries")
         private boolean replace;
 
         @Override
@@ -75,8 +77,9 @@ final class BackupCommands {
             }
             try (ClientStore store = target.connect();
                     Progress progress = Progress.of("restore", contents.totalEntries())) {
-                Backup.Restored restored =
-                        replace ? Backup.replace(store, file, progress::stepTo) : Backup.restore(store, file, progress::stepTo);
+                Backup.Restored restored = replace
+                        ? Backup.replace(store, file, progress::stepTo)
+                        : Backup.restore(store, file, progress::stepTo);
                 progress.close();
                 target.output()
                         .printRecord(RecordPrinter.row(

@@ -109,7 +109,9 @@ final class CacheCommands {
         @Parameters(paramLabel = "CACHE")
         private String name;
 
-        @Option(names = "--max-entries", description = "maximum number of entries (default: the server's setting, else unlimited)")
+        @Option(
+                names = "--max-entries",
+                description = "maximum number of entries (default: the server's setting, else unlimited)")
         private @Nullable Long maxEntries;
 
         @Option(
@@ -140,7 +142,7 @@ final class CacheCommands {
             description = {
                 "Changes the bounds or the TTL of a cache for all its users.",
                 "Existing entries keep their expiry until they are written again. The new values apply until an"
- + " application's settings or code change them."
+                        + " application's settings or code change them."
             },
             footerHeading = "%nExamples:%n",
             footer = {

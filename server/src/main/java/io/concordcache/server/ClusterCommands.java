@@ -40,7 +40,7 @@ final class ClusterCommands {
             description = {
                 "Shows the leader and the progress of each member. Works without a quorum; exits with 1 if there is no leader.",
                 "clients: clients with a read lease from the member; copies: keys that their near caches may hold;"
- + " drops: invalidations sent; awaited: unacknowledged invalidations, which delay writes.",
+                        + " drops: invalidations sent; awaited: unacknowledged invalidations, which delay writes.",
                 "memory: estimated heap use and the budget, memory.max; data: the replicated data and its limit."
             },
             footerHeading = "%nExamples:%n",
@@ -207,7 +207,9 @@ final class ClusterCommands {
     /** Returns the disabled features with a hint, or null if there are none or the level is unknown. */
     private static @Nullable String featuresOff(ClusterStatus status) {
         List<String> off = FeatureLevel.disabledAt(status.featureLevel());
-        return off.isEmpty() || status.leader() == null ? null : String.join(", ", off) + " (run: concord upgrade finalize)";
+        return off.isEmpty() || status.leader() == null
+                ? null
+                : String.join(", ", off) + " (run: concord upgrade finalize)";
     }
 
     @Command(
@@ -231,7 +233,8 @@ final class ClusterCommands {
 
         @Override
         public Integer call() {
-            confirmation.confirm("raise the feature level; no member can be rolled back to an older release afterwards");
+            confirmation.confirm(
+                    "raise the feature level; no member can be rolled back to an older release afterwards");
             return super.call();
         }
 

@@ -197,7 +197,8 @@ record EntryLine(Bytes key, Bytes value, @Nullable Long millisLeft) {
                 require(in.peek() == JsonToken.STRING, "base64 must be a string, not " + kind(in));
                 yield base64(in.nextString());
             }
-            default -> throw new IllegalArgumentException("unknown type '" + type + "'; expected one of long, int, base64");
+            default ->
+                throw new IllegalArgumentException("unknown type '" + type + "'; expected one of long, int, base64");
         };
         require(!in.hasNext(), "the " + name + " has more than one type; keep one");
         in.endObject();

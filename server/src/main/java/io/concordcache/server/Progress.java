@@ -36,7 +36,8 @@ final class Progress implements AutoCloseable {
                         : null);
     }
 
-    @SuppressWarnings("SystemConsoleNull") // from JDK 22 on a console may exist without a terminal; an extra line is harmless
+    @SuppressWarnings(
+            "SystemConsoleNull") // from JDK 22 on a console may exist without a terminal; an extra line is harmless
     private static boolean isTerminal() {
         return System.console() != null;
     }

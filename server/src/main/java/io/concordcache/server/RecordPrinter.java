@@ -89,7 +89,8 @@ final class RecordPrinter {
         lines.add(names.stream()
                 .map(name -> name.toUpperCase(java.util.Locale.ROOT))
                 .toList());
-        rows.forEach(row -> lines.add(row.values().stream().map(RecordPrinter::formatCell).toList()));
+        rows.forEach(row ->
+                lines.add(row.values().stream().map(RecordPrinter::formatCell).toList()));
         for (List<String> line : lines) {
             StringBuilder text = new StringBuilder();
             for (int column = 0; column < names.size(); column++) {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Runs a member until it receives SIGTERM or SIGINT.",
             "Each option is a setting, which can also come from a file (--config) or an environment variable, such as"
- + " CONCORD_MEMBERS for --members. See docs/settings.md."
+                    + " CONCORD_MEMBERS for --members. See docs/settings.md."
         },
         footerHeading = "%nExamples:%n",
         footer = {

@@ -32,10 +32,7 @@ final class TlsOptions {
                             + " itself only as CONCORD_TLS_KEYSTORE_PASSWORD)")
     private @Nullable String passwordFile;
 
-    @Option(
-            names = "--tls-trust",
-            paramLabel = "FILE",
-            description = "trusted CA certificates (CONCORD_TLS_TRUST)")
+    @Option(names = "--tls-trust", paramLabel = "FILE", description = "trusted CA certificates (CONCORD_TLS_TRUST)")
     private @Nullable String trust;
 
     /** Adds the options by setting key; those that were not given are null. */

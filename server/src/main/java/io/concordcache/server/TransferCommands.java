@@ -186,7 +186,9 @@ final class TransferCommands {
         private @Nullable EntryLine next(JsonObjectSplitter texts, CacheInfo cache) throws IOException {
             try {
                 String text = texts.next();
-                return text == null ? null : EntryLine.read(text, cache.definition(), keyType, field -> warnOfField(field, texts.line()));
+                return text == null
+                        ? null
+                        : EntryLine.read(text, cache.definition(), keyType, field -> warnOfField(field, texts.line()));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
                         file + ", line " + texts.line() + ": " + e.getMessage() + soFar(), e);

@@ -6,8 +6,8 @@ import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.SecuritySettings;
+import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -56,7 +56,8 @@ class AccessCommandsTest {
         Files.write(access, List.of("token ops read,write,admin orders*", "sha256 ops " + hash));
         server = MemberStore.start(MemberSettings.memory()
                 .with(new ClusterSettings(member, List.of(member), false))
-                .with(SecuritySettings.of(authority.write(directory.resolve("one"), authority.issue("one", "127.0.0.1")))
+                .with(SecuritySettings.of(
+                                authority.write(directory.resolve("one"), authority.issue("one", "127.0.0.1")))
                         .withAccess(access)));
     }
 
@@ -94,8 +95,8 @@ class AccessCommandsTest {
         assertThat(out.toString()).contains("v");
         assertThat(run("cache create users" + token)).isEqualTo(1);
         assertThat(err.toString())
-                .isEqualToIgnoringNewLines("concord: token ops lacks role 'admin' on cache 'users' (see"
-                        + " the member's access.file)");
+                .isEqualToIgnoringNewLines(
+                        "concord: token ops lacks role 'admin' on cache 'users' (see" + " the member's access.file)");
         assertThat(run("leader transfer" + token)).isEqualTo(1);
         assertThat(err.toString()).contains("'admin' on all caches").hasLineCount(1);
     }

@@ -98,7 +98,8 @@ class ManualTest {
                 .member();
         assertThat(Objects.requireNonNull(member.security().tls()).hasCertificate())
                 .isTrue();
-        assertThat(AccessFileWatcher.open(Objects.requireNonNull(member.security().accessFile())))
+        assertThat(AccessFileWatcher.open(
+                        Objects.requireNonNull(member.security().accessFile())))
                 .isNotNull();
     }
 }

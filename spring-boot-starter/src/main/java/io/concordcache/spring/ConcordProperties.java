@@ -135,7 +135,8 @@ final class ConcordProperties {
         ConfigurationPropertyName parsed = ConfigurationPropertyName.adapt(name, '.');
         if (property != null && source.getUnderlyingSource() instanceof PropertySource<?> written) {
             boolean hasPunctuation = !name.contains("[") && !property.cache().matches("[\\w.-]*");
-            readCacheSetting(property, written.getProperty(name), PropertySourceOrigin.get(written, name), hasPunctuation);
+            readCacheSetting(
+                    property, written.getProperty(name), PropertySourceOrigin.get(written, name), hasPunctuation);
         } else if (isKnown(parsed)) {
             checkList(parsed);
         } else {
@@ -155,7 +156,8 @@ final class ConcordProperties {
         CachePropertyName property = CachePropertyName.parse(joined(name, "."));
         if (property != null) {
             Stream.concat(Stream.of(property.cache()), cacheNames())
-                    .filter(cache -> CachePropertyName.uniform(cache).equals(CachePropertyName.uniform(property.cache())))
+                    .filter(cache ->
+                            CachePropertyName.uniform(cache).equals(CachePropertyName.uniform(property.cache())))
                     .forEach(cache -> readCacheSetting(
                             new CachePropertyName(cache, property.setting()),
                             variable.getValue(),

@@ -239,7 +239,8 @@ class ConsoleIT extends ConsoleFixture {
 
             own.stop("b");
             within(state)
-                    .hasText("Members b, c do not respond: without a quorum, reads and writes fail until more members are back.");
+                    .hasText(
+                            "Members b, c do not respond: without a quorum, reads and writes fail until more members are back.");
             within(page.locator("#health")).hasText(Pattern.compile("not healthy, .*"));
             within(page.locator("#member-rows tr")).hasCount(3);
 

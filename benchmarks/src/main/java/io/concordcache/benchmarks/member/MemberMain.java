@@ -31,7 +31,8 @@ public final class MemberMain {
     }
 
     /** Takes the class of the {@link Subject} and the {@link Seat}. */
-    @SuppressWarnings("CatchAndPrintStackTrace") // the stack trace goes to this process's log; the driver gets the message
+    @SuppressWarnings(
+            "CatchAndPrintStackTrace") // the stack trace goes to this process's log; the driver gets the message
     public static void main(String[] args) throws Exception {
         LogManager.getLogManager().reset();
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);

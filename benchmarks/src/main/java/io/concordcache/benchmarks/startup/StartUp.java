@@ -49,8 +49,7 @@ final class StartUp {
         List<Variant> ways = List.of(
                 new Variant("JVM defaults", List.of()),
                 new Variant(
-                        "with a CDS archive (`-XX:SharedArchiveFile`)",
-                        List.of("-XX:SharedArchiveFile=" + archive)),
+                        "with a CDS archive (`-XX:SharedArchiveFile`)", List.of("-XX:SharedArchiveFile=" + archive)),
                 new Variant(
                         "with a CDS archive and C1 only (`-XX:TieredStopAtLevel=1`)",
                         List.of("-XX:SharedArchiveFile=" + archive, "-XX:TieredStopAtLevel=1")),

@@ -64,7 +64,9 @@ class LoadTest {
 
     @Test
     void oneKeyIsPutAgainAndAgain() throws Exception {
-        assertThat(RepeatedPut.of(new RepeatedPut("k", 10, 0).toLine()).run(seen).operations())
+        assertThat(RepeatedPut.of(new RepeatedPut("k", 10, 0).toLine())
+                        .run(seen)
+                        .operations())
                 .isEqualTo(1);
         assertThat(seen.puts).containsExactly("k");
         TaskResult done = new RepeatedPut("k", 10, 5).run(seen);

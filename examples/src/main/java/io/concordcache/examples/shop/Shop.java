@@ -42,7 +42,8 @@ public final class Shop implements Callable<Integer> {
     @Option(
             names = "--trace",
             paramLabel = "FILE",
-            description = "keys whose upper five bits are an object type, such as orm-busy.trace.xz (default: generated)")
+            description =
+                    "keys whose upper five bits are an object type, such as orm-busy.trace.xz (default: generated)")
     private @Nullable Path file;
 
     @Option(names = "--requests", paramLabel = "N", description = "number of requests (default: ${DEFAULT-VALUE})")

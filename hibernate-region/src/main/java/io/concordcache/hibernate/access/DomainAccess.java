@@ -166,7 +166,8 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
 
     /** Records the value that the transaction wrote. Returns whether it will be cached, barring a concurrent write. */
     final boolean fill(SharedSessionContractImplementor session, Object key, @Nullable Object value) {
-        Bytes bytes = value == null || !cachesWrites() ? null : context().values().write(region.getName(), tag(), value);
+        Bytes bytes =
+                value == null || !cachesWrites() ? null : context().values().write(region.getName(), tag(), value);
         return TransactionSync.of(session).fill(region, bytes(key), bytes);
     }
 

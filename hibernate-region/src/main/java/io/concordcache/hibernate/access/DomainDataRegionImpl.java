@@ -35,10 +35,12 @@ public final class DomainDataRegionImpl extends BaseRegion implements DomainData
             entities.put(each.getNavigableRole(), new EntityAccess(this, each.getNavigableRole(), accessType(each)));
         }
         for (NaturalIdDataCachingConfig each : config.getNaturalIdCaching()) {
-            naturalIds.put(each.getNavigableRole(), new NaturalIdAccess(this, each.getNavigableRole(), accessType(each)));
+            naturalIds.put(
+                    each.getNavigableRole(), new NaturalIdAccess(this, each.getNavigableRole(), accessType(each)));
         }
         for (CollectionDataCachingConfig each : config.getCollectionCaching()) {
-            collections.put(each.getNavigableRole(), new CollectionAccess(this, each.getNavigableRole(), accessType(each)));
+            collections.put(
+                    each.getNavigableRole(), new CollectionAccess(this, each.getNavigableRole(), accessType(each)));
         }
     }
 

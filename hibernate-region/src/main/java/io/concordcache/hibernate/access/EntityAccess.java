@@ -3,8 +3,8 @@ package io.concordcache.hibernate.access;
 import io.concordcache.hibernate.codec.MappingSignatures;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.region.BaseRegion;
-import org.hibernate.cache.spi.DomainDataRegion;
 import java.io.Serializable;
+import org.hibernate.cache.spi.DomainDataRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.EntityDataAccess;
 import org.hibernate.cache.spi.access.SoftLock;
@@ -97,7 +97,8 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
 
     private void checkWritable() {
         if (isReadOnly()) {
-            throw new UnsupportedOperationException("cannot update an entity that is cached as read-only in region " + getRegion().getName() + "; make it read-write");
+            throw new UnsupportedOperationException("cannot update an entity that is cached as read-only in region "
+                    + getRegion().getName() + "; make it read-write");
         }
     }
 }

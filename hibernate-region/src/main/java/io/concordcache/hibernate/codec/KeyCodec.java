@@ -127,7 +127,8 @@ public final class KeyCodec {
             return FIELDS.get(type);
         } catch (RuntimeException e) {
             throw new CacheException(
-                    "cannot read the fields of " + type.getName() + ", which the query cache needs for its keys;" + " open Hibernate's module, or disable hibernate.cache.use_query_cache",
+                    "cannot read the fields of " + type.getName() + ", which the query cache needs for its keys;"
+                            + " open Hibernate's module, or disable hibernate.cache.use_query_cache",
                     e);
         }
     }

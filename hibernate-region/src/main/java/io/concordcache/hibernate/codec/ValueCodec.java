@@ -104,7 +104,11 @@ public final class ValueCodec {
     public StandardMarshaller marshaller() {
         StandardMarshaller known = marshaller;
         if (known == null) {
-            List<String> patterns = List.of("org.hibernate.cache.**", "org.hibernate.type.**", UNFETCHED, results.storedClass().getName());
+            List<String> patterns = List.of(
+                    "org.hibernate.cache.**",
+                    "org.hibernate.type.**",
+                    UNFETCHED,
+                    results.storedClass().getName());
             ClassFilter filter = filters.get().create(patterns, attributeTypes(factory.get()));
             known = new StandardMarshaller(
                     filter, new HibernateClassLoader(factory.get()), StandardMarshaller.DEFAULT_MAX_DEPTH);
@@ -171,8 +175,7 @@ public final class ValueCodec {
     }
 
     /** Encodes a value, or returns null if it cannot be stored. Each distinct reason is logged once. */
-    public @Nullable
-    Bytes write(String region, int tag, Object value) {
+    public @Nullable Bytes write(String region, int tag, Object value) {
         try {
             EncodingWriter out = new EncodingWriter(INITIAL_LENGTH).writeInt(tag);
             write(out, value);
@@ -210,8 +213,7 @@ public final class ValueCodec {
     }
 
     /** Decodes a value, or returns null if it has another tag or cannot be decoded. */
-    public @Nullable
-    Object read(String region, int tag, Bytes bytes) {
+    public @Nullable Object read(String region, int tag, Bytes bytes) {
         EncodingReader all = new EncodingReader(bytes.unwrap());
         if (all.remaining() <= TAG_LENGTH || all.readInt() != tag) {
             return null;
@@ -245,7 +247,8 @@ public final class ValueCodec {
             case OTHER -> results.fromStored(first, factory.get());
             case COLLECTION ->
                 StructuredCollectionCacheEntry.INSTANCE.destructure(Arrays.asList((Object[]) first), factory.get());
-            case ENTITY -> entity(String.valueOf(first), TupleCodec.read(all, marshaller()), TupleCodec.read(all, marshaller()));
+            case ENTITY ->
+                entity(String.valueOf(first), TupleCodec.read(all, marshaller()), TupleCodec.read(all, marshaller()));
             default -> throw new MarshalException("corrupt data: unknown value kind");
         };
     }

@@ -212,8 +212,9 @@ public record RegionSettings(
                 throw new CacheException(PREFIX + STORE + ": " + e.getMessage(), e);
             }
         }
-        throw new CacheException(PREFIX + STORE + " is a " + value.getClass().getName() + "; it must be a Concord cache manager (unwrap it if it is wrapped) or a running " + CacheStore.class.getName() + ". Alternatively, set "
-                + PREFIX + URI_KEY);
+        throw new CacheException(PREFIX + STORE + " is a " + value.getClass().getName()
+                + "; it must be a Concord cache manager (unwrap it if it is wrapped) or a running "
+                + CacheStore.class.getName() + ". Alternatively, set " + PREFIX + URI_KEY);
     }
 
     private static Function<String, Duration> between(Duration shortest, Duration longest) {

@@ -33,7 +33,8 @@ public final class InsertRefreshListener implements RefreshEventListener {
             Object key = access.generateCacheKey(
                     entry.getId(), persister, session.getFactory(), session.getTenantIdentifier());
             Object state = persister.buildCacheEntry(entity, entry.getLoadedState(), entry.getVersion(), session);
-            access.recordRefresh(session, key, persister.getCacheEntryStructure().structure(state));
+            access.recordRefresh(
+                    session, key, persister.getCacheEntryStructure().structure(state));
         }
     }
 

@@ -56,7 +56,8 @@ public final class StatelessWriteListener
         try {
             return MethodHandles.publicLookup().unreflect(AbstractEvent.class.getMethod("getSession"));
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("AbstractEvent.getSession is not available in this version of Hibernate", e);
+            throw new IllegalStateException(
+                    "AbstractEvent.getSession is not available in this version of Hibernate", e);
         }
     }
 

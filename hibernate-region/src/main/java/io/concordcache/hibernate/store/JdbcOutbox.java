@@ -1,12 +1,12 @@
 package io.concordcache.hibernate.store;
 
 import io.concordcache.hibernate.config.RegionSettings;
-import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import java.sql.Connection;
@@ -51,7 +51,8 @@ public final class JdbcOutbox implements Outbox {
     /** Whether the last poll failed, so that a failure is logged once. Confined to the timer thread. */
     private boolean failing;
 
-    private JdbcOutbox(SessionFactoryImplementor factory, Class<?> entity, StoreConnection store, RegionSettings settings) {
+    private JdbcOutbox(
+            SessionFactoryImplementor factory, Class<?> entity, StoreConnection store, RegionSettings settings) {
         this.factory = factory;
         this.store = store;
         this.lockMillis = settings.lockTimeout().toMillis();
@@ -77,14 +78,16 @@ public final class JdbcOutbox implements Outbox {
      * @param entity the entity class that maps the table
      * @throws CacheException if the table cannot be read
      */
-    public static Outbox start(SessionFactoryImplementor factory, Class<?> entity, StoreConnection store, RegionSettings settings) {
+    public static Outbox start(
+            SessionFactoryImplementor factory, Class<?> entity, StoreConnection store, RegionSettings settings) {
         JdbcOutbox outbox = new JdbcOutbox(factory, entity, store, settings);
         try {
             outbox.read();
         } catch (SQLException e) {
             outbox.close();
             throw new CacheException(
-                    RegionSettings.PREFIX + "on-unavailable=outbox needs its table in the database; create it with " + "hibernate.hbm2ddl.auto or as shown in docs/hibernate.md: " + e.getMessage(),
+                    RegionSettings.PREFIX + "on-unavailable=outbox needs its table in the database; create it with "
+                            + "hibernate.hbm2ddl.auto or as shown in docs/hibernate.md: " + e.getMessage(),
                     e);
         }
         long poll = settings.outboxPoll().toMillis();
@@ -107,7 +110,8 @@ public final class JdbcOutbox implements Outbox {
             var unused = statement.executeBatch();
         } catch (SQLException e) {
             throw new CacheException(
-                    "the second-level cache did not acknowledge this transaction's changes, and writing them to the outbox" + " table failed, so it must be rolled back: " + e.getMessage(),
+                    "the second-level cache did not acknowledge this transaction's changes, and writing them to the outbox"
+                            + " table failed, so it must be rolled back: " + e.getMessage(),
                     e);
         }
     }

@@ -131,7 +131,8 @@ public final class RegionRecovery {
         }
         if (!dirty.isEmpty()) {
             LOG.warn(
-                    "The session factory is closing before it could clear {}, which transactions changed without a lock." + " Other nodes may read stale entries until they expire; clear these caches to prevent that",
+                    "The session factory is closing before it could clear {}, which transactions changed without a lock."
+                            + " Other nodes may read stale entries until they expire; clear these caches to prevent that",
                     dirty.keySet());
         }
     }

@@ -13,7 +13,8 @@ final class RetryTimer implements AutoCloseable {
     /** The delay between attempts at work that must not be lost. */
     static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-    private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-hibernate"));
+    private final ScheduledThreadPoolExecutor executor =
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-hibernate"));
 
     RetryTimer() {
         executor.setRemoveOnCancelPolicy(true);

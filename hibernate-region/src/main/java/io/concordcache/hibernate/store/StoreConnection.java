@@ -3,7 +3,6 @@ package io.concordcache.hibernate.store;
 import io.concordcache.hibernate.config.FailurePolicy;
 import io.concordcache.hibernate.config.RegionConfiguration;
 import io.concordcache.hibernate.config.RegionSettings;
-import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.ManagerUri;
@@ -13,6 +12,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.FilterMode;
@@ -124,7 +124,8 @@ public final class StoreConnection implements AutoCloseable {
             NodeRegistry.Node node = owner == null
                     ? NodeRegistry.open(ManagerUri.decode(settings.uri()), ofUri.node())
                     : NodeRegistry.open(settings.uri(), owner, ofUri.node());
-            AllowedClasses admitted = new AllowedClasses(filter == null ? ofUri.filterMode() : filter, ofUri.serializationAllow());
+            AllowedClasses admitted =
+                    new AllowedClasses(filter == null ? ofUri.filterMode() : filter, ofUri.serializationAllow());
             return new StoreConnection(node.store(), node::close, settings, ofUri, admitted);
         } catch (ConfigurationException | StartException e) {
             throw new CacheException(RegionSettings.PREFIX + "uri=" + settings.uri() + ": " + e.getMessage(), e);
@@ -169,8 +170,7 @@ public final class StoreConnection implements AutoCloseable {
     }
 
     /** Returns the outbox, or null unless the policy is {@link FailurePolicy#OUTBOX}. */
-    public @Nullable
-    Outbox outbox() {
+    public @Nullable Outbox outbox() {
         return recovery.outbox();
     }
 
@@ -273,8 +273,7 @@ public final class StoreConnection implements AutoCloseable {
     }
 
     /** Sends a best-effort command. Returns null if it was dropped without being sent. */
-    public @Nullable
-    CompletableFuture<List<Outcome>> offer(RegionHandle region, Command command) {
+    public @Nullable CompletableFuture<List<Outcome>> offer(RegionHandle region, Command command) {
         if (!isUsable(region) || offered.get() >= MAX_OFFERED) {
             return null;
         }
@@ -314,7 +313,8 @@ public final class StoreConnection implements AutoCloseable {
     private void warnTooLarge(RegionHandle region, RequestRejectedException e) {
         if (tooLarge.add(region)) {
             LOG.warn(
-                    "An entry of region {} is too large for the store and is read from the database each time: {}." + " Raise the limit, or do not cache it",
+                    "An entry of region {} is too large for the store and is read from the database each time: {}."
+                            + " Raise the limit, or do not cache it",
                     region.getName(),
                     e.getMessage());
         }
@@ -333,8 +333,9 @@ public final class StoreConnection implements AutoCloseable {
                 case HELD -> LockResult.YES;
                 case NO_CACHE -> LockResult.NO_REGION;
                 case FAILED, LOCKED ->
-                    throw new CacheException(
-                            "this transaction's soft lock expired before the commit, after " + settings.lockTimeout().toMillis() + " ms; it must be rolled back" + " (setting " + RegionSettings.PREFIX + "lock-timeout)");
+                    throw new CacheException("this transaction's soft lock expired before the commit, after "
+                            + settings.lockTimeout().toMillis() + " ms; it must be rolled back" + " (setting "
+                            + RegionSettings.PREFIX + "lock-timeout)");
             };
         } catch (RequestRejectedException e) {
             if (isTooLarge(e) || isFull(e)) { // a full store rejects only a lock that needs several log entries
@@ -357,7 +358,8 @@ public final class StoreConnection implements AutoCloseable {
     public void checkMayCommitUnlocked(StoreException e) {
         if (settings.onUnavailable() == FailurePolicy.FAIL) {
             throw new CacheException(
-                    "the second-level cache did not acknowledge this transaction's changes, and other nodes might" + " read stale data, so it must be rolled back; retry the transaction (setting "
+                    "the second-level cache did not acknowledge this transaction's changes, and other nodes might"
+                            + " read stale data, so it must be rolled back; retry the transaction (setting "
                             + RegionSettings.PREFIX + "on-unavailable): " + e.getMessage(),
                     e);
         }
@@ -451,7 +453,10 @@ public final class StoreConnection implements AutoCloseable {
                 var unused = store.execute(command.apply(region.cacheId()));
             }
         } catch (StoreException e) {
-            throw new CacheException("the store did not acknowledge an eviction from region " + region.getName() + ", which may or may not have taken effect; retry it: " + e.getMessage(), e);
+            throw new CacheException(
+                    "the store did not acknowledge an eviction from region " + region.getName()
+                            + ", which may or may not have taken effect; retry it: " + e.getMessage(),
+                    e);
         }
     }
 

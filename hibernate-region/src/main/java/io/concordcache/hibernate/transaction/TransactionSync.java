@@ -72,7 +72,10 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     private boolean isRegistered;
     private @Nullable LockId lock;
 
-    public TransactionSync(SharedSessionContractImplementor session, StoreConnection store, SharedTransaction.JtaRegistry<TransactionSync> jtaTransactions) {
+    public TransactionSync(
+            SharedSessionContractImplementor session,
+            StoreConnection store,
+            SharedTransaction.JtaRegistry<TransactionSync> jtaTransactions) {
         this.session = session;
         this.store = store;
         this.jtaTransactions = jtaTransactions;
@@ -324,7 +327,8 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         switch (locked) {
             case YES -> {}
             case NO_REGION ->
-                throw new CacheException("a region was destroyed while this transaction was writing to it; retry the transaction");
+                throw new CacheException(
+                        "a region was destroyed while this transaction was writing to it; retry the transaction");
             case TOO_LARGE ->
                 throw new CacheException("this transaction's changes are too large for one soft lock, in the regions "
                         + regions(places, all).stream()
@@ -337,13 +341,13 @@ public final class TransactionSync implements CacheTransactionSynchronization {
      * Locks whole regions instead of keys that are too large or too many. Query spaces are few, and keep their own
      * locks.
      */
-    private StoreConnection.LockResult lockWholeRegions(LockId id, Collection<LockTarget> places, Set<RegionHandle> regions) {
+    private StoreConnection.LockResult lockWholeRegions(
+            LockId id, Collection<LockTarget> places, Set<RegionHandle> regions) {
         Set<RegionHandle> all = new LinkedHashSet<>(regions);
         all.removeIf(RegionHandle::isTimestamps);
         wholeRegions.addAll(all);
-        List<LockTarget> tables = places.stream()
-                .filter(place -> place.region.isTimestamps())
-                .toList();
+        List<LockTarget> tables =
+                places.stream().filter(place -> place.region.isTimestamps()).toList();
         return store.lock(command(id, tables, all));
     }
 
@@ -367,8 +371,9 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     private void writeTo(Outbox outbox, Collection<LockTarget> places, Set<RegionHandle> all) {
         if (!session.isTransactionInProgress()) {
             throw new CacheException(
-                    "the second-level cache did not acknowledge this change, and the outbox cannot record it without a" + " transaction; retry in a transaction (setting "
-                            + RegionSettings.PREFIX + "on-unavailable)");
+                    "the second-level cache did not acknowledge this change, and the outbox cannot record it without a"
+                            + " transaction; retry in a transaction (setting " + RegionSettings.PREFIX
+                            + "on-unavailable)");
         }
         List<Outbox.Item> changed = new ArrayList<>();
         places.forEach(
@@ -417,7 +422,8 @@ public final class TransactionSync implements CacheTransactionSynchronization {
                 items.forEach((place, value) -> {
                     if (value.isPresent() && place.region.isOpen() && !wholeRegions.contains(place.region)) {
                         Slot slot = place.region.slot(place.key);
-                        written.add(new StoreConnection.WrittenValue(place.region, new Command.Fill(slot, value.get())));
+                        written.add(
+                                new StoreConnection.WrittenValue(place.region, new Command.Fill(slot, value.get())));
                     }
                 });
             }

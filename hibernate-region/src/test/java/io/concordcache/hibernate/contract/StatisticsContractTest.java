@@ -80,7 +80,9 @@ class StatisticsContractTest extends Contract {
         assertThat(region(Book.class).getPutCount())
                 .as("puts by the load and the update")
                 .isEqualTo(2);
-        assertThat(region(Remark.class).getPutCount()).as("puts by the load only").isEqualTo(1);
+        assertThat(region(Remark.class).getPutCount())
+                .as("puts by the load only")
+                .isEqualTo(1);
     }
 
     private void awaitElements(long count) {

@@ -64,7 +64,8 @@ class StressIT {
             }
         }
         Map<Kind, Long> counts = counts(applications);
-        String said = database + ", seed " + seed + ", faults " + applications.faults() + ", " + counts + ", hits, misses and query hits of the surviving processes " + statistics(applications);
+        String said = database + ", seed " + seed + ", faults " + applications.faults() + ", " + counts
+                + ", hits, misses and query hits of the surviving processes " + statistics(applications);
         System.out.println(said);
         assertThat(HistoryChecker.findViolations(applications::notes, StressCluster.ROWS))
                 .as(said + "; reproduce with -Dstress.seed=" + seed)

@@ -54,8 +54,8 @@ public class CacheAnnotationsExtension implements Extension {
     void check(@Observes ProcessManagedBean<?> event) {
         ClassModel type = AnnotatedTypeReader.of(event.getAnnotatedBeanClass());
         problems.addAll(MethodRules.check(type));
-        for (String ignored :
-                AnnotatedTypeReader.ignoredAnnotationWarnings(event.getAnnotatedBeanClass().getJavaClass())) {
+        for (String ignored : AnnotatedTypeReader.ignoredAnnotationWarnings(
+                event.getAnnotatedBeanClass().getJavaClass())) {
             LOG.log(System.Logger.Level.WARNING, ignored);
         }
     }

@@ -42,7 +42,8 @@ public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
     public void bind(ClassConfig type) {
         Set<String> affected = MethodRules.affected(LangModelClassReader.of(type.info()));
         for (MethodConfig method : type.methods()) {
-            if (LangModelClassReader.isDeclaredByClass(method.info()) && affected.contains(LangModelClassReader.id(method.info()))) {
+            if (LangModelClassReader.isDeclaredByClass(method.info())
+                    && affected.contains(LangModelClassReader.id(method.info()))) {
                 method.addAnnotation(CacheIntercepted.class);
             }
         }

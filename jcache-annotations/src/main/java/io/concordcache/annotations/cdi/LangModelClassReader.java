@@ -162,7 +162,8 @@ final class LangModelClassReader {
      * Searches the superclasses too: these annotations are not {@code @Inherited}, but apply to the methods of
      * subclasses.
      */
-    private static @Nullable AnnotationInfo findClassAnnotation(ClassInfo type, Class<? extends Annotation> annotation) {
+    private static @Nullable AnnotationInfo findClassAnnotation(
+            ClassInfo type, Class<? extends Annotation> annotation) {
         for (ClassInfo each = type; each != null; each = each.superClassDeclaration()) {
             AnnotationInfo found = each.annotation(annotation);
             if (found != null) {

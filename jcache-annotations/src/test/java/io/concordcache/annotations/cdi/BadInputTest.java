@@ -369,7 +369,8 @@ class BadInputTest {
                 .satisfies(warning -> assertThat(warning)
                         .contains(Api.class.getName() + ".method(java.lang.String): @CacheResult on an interface")
                         .contains(Implementation.class.getName()));
-        assertThat(AnnotatedTypeReader.ignoredAnnotationWarnings(Repeating.class)).isEmpty();
+        assertThat(AnnotatedTypeReader.ignoredAnnotationWarnings(Repeating.class))
+                .isEmpty();
     }
 
     // At the call

@@ -1,7 +1,7 @@
 package io.concordcache.jcache.event;
 
-import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.DeadlockAwareLock;
+import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.Failures;
 import io.concordcache.jcache.operation.UserObject;
 import io.concordcache.jcache.operation.UserObjectFactory;
@@ -229,7 +229,10 @@ public final class EventDispatcher<K, V> {
             LOG.debug("the cache is closing; its listeners receive no more events");
         } catch (OutOfMemoryError e) {
             // Usually caused by too many threads. The apply thread must survive it.
-            LOG.error("cannot start a thread for the listeners of cache '{}'; delivery resumes with the next change", source.getName(), e);
+            LOG.error(
+                    "cannot start a thread for the listeners of cache '{}'; delivery resumes with the next change",
+                    source.getName(),
+                    e);
         }
     }
 
@@ -251,7 +254,8 @@ public final class EventDispatcher<K, V> {
      */
     public <T extends @Nullable Object> T awaitingListeners(@Nullable Object key, Supplier<T> write) {
         long mark = received.get();
-        Bytes bytes = key == null || !anySynchronous ? null : binding.key(key); // the entry's key bytes before the write
+        Bytes bytes =
+                key == null || !anySynchronous ? null : binding.key(key); // the entry's key bytes before the write
         T result = write.get();
         awaitDelivery(mark, bytes);
         return result;

@@ -183,7 +183,8 @@ public final class CacheClient {
     /** The deadline of a call, with randomized exponential backoff between attempts. */
     final class Deadline {
         private int slowSteps;
-        private long deadlineNanos = System.nanoTime() + store.operationTimeout().toNanos();
+        private long deadlineNanos =
+                System.nanoTime() + store.operationTimeout().toNanos();
         private long pause = FIRST_PAUSE_NANOS;
 
         /** Runs user code, or waits for another thread's, without counting that time against the deadline. */

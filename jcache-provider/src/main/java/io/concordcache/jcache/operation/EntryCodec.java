@@ -68,7 +68,8 @@ public final class EntryCodec<K, V> {
      */
     public EntryCodec<K, V> of(CacheClient client) {
         return keyMarshaller instanceof KeyMarshaller keys
-                ? new EntryCodec<>(cacheName, keyType, valueType, keys, valueMarshaller, client.installKeyResolver(keys))
+                ? new EntryCodec<>(
+                        cacheName, keyType, valueType, keys, valueMarshaller, client.installKeyResolver(keys))
                 : this;
     }
 

@@ -115,7 +115,10 @@ public final class ExpiryEvaluator {
             Duration duration = policy.call(ExpiryPolicy::getExpiryForCreation);
             return duration == null ? Expiry.ETERNAL : expiry(duration);
         } catch (Throwable e) {
-            LOG.warn("the expiry policy {} failed; the new entry does not expire", policy.object(), Failures.userCause(e));
+            LOG.warn(
+                    "the expiry policy {} failed; the new entry does not expire",
+                    policy.object(),
+                    Failures.userCause(e));
             return Expiry.ETERNAL;
         }
     }
@@ -136,7 +139,10 @@ public final class ExpiryEvaluator {
         try {
             return expiry(policy.call(ExpiryPolicy::getExpiryForUpdate));
         } catch (Throwable e) {
-            LOG.warn("the expiry policy {} failed; the entry keeps its deadline", policy.object(), Failures.userCause(e));
+            LOG.warn(
+                    "the expiry policy {} failed; the entry keeps its deadline",
+                    policy.object(),
+                    Failures.userCause(e));
             return Expiry.UNCHANGED;
         }
     }
@@ -170,7 +176,10 @@ public final class ExpiryEvaluator {
         try {
             return expiry(policy.call(ExpiryPolicy::getExpiryForAccess));
         } catch (Throwable e) {
-            LOG.warn("the expiry policy {} failed; the entry keeps its deadline", policy.object(), Failures.userCause(e));
+            LOG.warn(
+                    "the expiry policy {} failed; the entry keeps its deadline",
+                    policy.object(),
+                    Failures.userCause(e));
             return Expiry.UNCHANGED;
         }
     }

@@ -267,8 +267,8 @@ public final class KeyLocks {
         /** Shares a failure with the waiters, unless an interrupt of this thread may have caused it. */
         void failed(CacheException failure) {
             if (!Failures.mayBeCausedByInterrupt(failure)) {
-                lock.loaded(
-                        new LoadResult(null, failure, failure instanceof CacheLoaderException ? covered : Long.MAX_VALUE));
+                lock.loaded(new LoadResult(
+                        null, failure, failure instanceof CacheLoaderException ? covered : Long.MAX_VALUE));
             }
         }
 
@@ -280,7 +280,8 @@ public final class KeyLocks {
             CacheException before = lock.unavailable;
             if (before != null && System.nanoTime() - startNanos >= operationNanos) {
                 throw new CacheUnavailableException(
-                        "not applied; the store did not respond to the previous call for this key: " + before.getMessage(),
+                        "not applied; the store did not respond to the previous call for this key: "
+                                + before.getMessage(),
                         before);
             }
             return runRecordingOutage(computation);

@@ -1,8 +1,8 @@
 package io.concordcache.jcache.operation;
 
-import io.concordcache.jcache.operation.OptimisticUpdater.UpdateResult;
 import io.concordcache.jcache.operation.OptimisticUpdater.Decision;
 import io.concordcache.jcache.operation.OptimisticUpdater.EntrySnapshot;
+import io.concordcache.jcache.operation.OptimisticUpdater.UpdateResult;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Command.Returning;
@@ -83,7 +83,8 @@ final class PipelinedUpdate<R> {
      * @param isGuess whether the value may have been replaced before this call
      * @param lock the token of the lock that the write releases, or 0
      */
-    private record Basis(@Nullable EntrySnapshot seen, KeyLocks.@Nullable SubmittedWrite before, boolean isGuess, long lock) {}
+    private record Basis(
+            @Nullable EntrySnapshot seen, KeyLocks.@Nullable SubmittedWrite before, boolean isGuess, long lock) {}
 
     /**
      * A decision taken under the per-key lock.
@@ -122,7 +123,8 @@ final class PipelinedUpdate<R> {
             }
             visit.leave();
             if (made != null) {
-                UpdateResult<R> decided = made.outcomes() == null ? confirmUnchanged(made) : awaitWrite(made, made.outcomes());
+                UpdateResult<R> decided =
+                        made.outcomes() == null ? confirmUnchanged(made) : awaitWrite(made, made.outcomes());
                 if (decided != null) {
                     return decided;
                 }
@@ -233,7 +235,8 @@ final class PipelinedUpdate<R> {
         }
         // A read would take a lease, which delays all writes for this member for a second:
         // docs/adr/0009-read-leases.md.
-        if (lost >= IMMEDIATE_ATTEMPTS || (outdated != 0 && newest == null && contention.isContended(key, System.nanoTime()))) {
+        if (lost >= IMMEDIATE_ATTEMPTS
+                || (outdated != 0 && newest == null && contention.isContended(key, System.nanoTime()))) {
             return underLock();
         }
         EntrySnapshot seen = newest != null ? EntrySnapshot.of(newest) : EntrySnapshot.of(client.getFromReplica(key));

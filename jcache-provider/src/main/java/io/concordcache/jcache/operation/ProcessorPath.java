@@ -1,9 +1,9 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.ConcordEntry;
-import io.concordcache.jcache.operation.OptimisticUpdater.UpdateResult;
 import io.concordcache.jcache.operation.OptimisticUpdater.Decision;
 import io.concordcache.jcache.operation.OptimisticUpdater.EntrySnapshot;
+import io.concordcache.jcache.operation.OptimisticUpdater.UpdateResult;
 import io.concordcache.jcache.processor.ProcessorEntry;
 import io.concordcache.jcache.processor.ProcessorEntry.Action;
 import io.concordcache.raft.core.Bytes;
@@ -75,7 +75,11 @@ public final class ProcessorPath<K, V> {
     }
 
     private <T> Decision<Run<T>> run(
-            K key, @Nullable EntrySnapshot stored, long[] nanos, EntryProcessor<K, V, T> processor, Object... arguments) {
+            K key,
+            @Nullable EntrySnapshot stored,
+            long[] nanos,
+            EntryProcessor<K, V, T> processor,
+            Object... arguments) {
         V present = stored == null ? null : binding.readValue(stored.value());
         EntrySnapshot seen = present == null ? null : stored;
         ProcessorEntry<K, V> entry =
@@ -114,7 +118,8 @@ public final class ProcessorPath<K, V> {
         } catch (EntryProcessorException e) {
             throw e;
         } catch (Throwable e) {
-            throw new EntryProcessorException("the entry processor failed; the entry is unchanged", Failures.userCause(e));
+            throw new EntryProcessorException(
+                    "the entry processor failed; the entry is unchanged", Failures.userCause(e));
         }
     }
 }

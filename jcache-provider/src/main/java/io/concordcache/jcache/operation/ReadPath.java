@@ -180,7 +180,9 @@ public final class ReadPath<K, V> {
      * only if such a value has been seen.
      */
     boolean evictIfOtherVersion(Bytes key) {
-        Entry there = binding.hasSeenOtherVersions() ? client.getAllIfAllowed(List.of(key)).get(0) : null;
+        Entry there = binding.hasSeenOtherVersions()
+                ? client.getAllIfAllowed(List.of(key)).get(0)
+                : null;
         return there != null && decodeOrEvict(key, there) == null;
     }
 

@@ -1,9 +1,9 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.ConcordEntry;
-import io.concordcache.jcache.operation.OptimisticUpdater.UpdateResult;
 import io.concordcache.jcache.operation.OptimisticUpdater.Decision;
 import io.concordcache.jcache.operation.OptimisticUpdater.EntrySnapshot;
+import io.concordcache.jcache.operation.OptimisticUpdater.UpdateResult;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Command.Returning;
@@ -78,7 +78,8 @@ public final class WritePath<K, V> {
             boolean stored,
             @Nullable Bytes before) {
         static WriteResult of(Outcome outcome) {
-            return new WriteResult(outcome.existed(), outcome.held(), outcome.afterVersion() != 0, outcome.beforeValue());
+            return new WriteResult(
+                    outcome.existed(), outcome.held(), outcome.afterVersion() != 0, outcome.beforeValue());
         }
 
         /** Returns whether the write is counted as a put. An update is, even if the entry expired immediately. */
@@ -372,8 +373,9 @@ public final class WritePath<K, V> {
     }
 
     private static int stored(Collection<Outcome> outcomes) {
-        return (int)
-                outcomes.stream().filter(outcome -> WriteResult.of(outcome).isPut()).count();
+        return (int) outcomes.stream()
+                .filter(outcome -> WriteResult.of(outcome).isPut())
+                .count();
     }
 
     /**

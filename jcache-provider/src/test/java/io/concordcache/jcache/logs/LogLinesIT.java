@@ -146,8 +146,8 @@ class LogLinesIT {
         check(parts.get("alone"), 1);
         check(parts.get("two"), 2);
         assertThat(parts.get("alone"))
-                .anyMatch(line -> line.matches(
-                        ".*Concord started in [0-9.]+ s: cluster 'concord', single node; data is lost.*"));
+                .anyMatch(line ->
+                        line.matches(".*Concord started in [0-9.]+ s: cluster 'concord', single node; data is lost.*"));
     }
 
     @ParameterizedTest

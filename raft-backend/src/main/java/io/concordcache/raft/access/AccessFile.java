@@ -135,7 +135,8 @@ final class AccessFile {
                 grant(certificates, lowerCase, rest);
                 if (!COMMON_NAME.matcher(lowerCase).matches()
                         && UNLIKELY_NAME.matcher(lowerCase).find()) {
-                    warn("takes '" + LogEscaper.escape(name) + "' literally as the name of one certificate; write one host"
+                    warn("takes '" + LogEscaper.escape(name)
+                            + "' literally as the name of one certificate; write one host"
                             + " name, IP address or common name per line, without quotes");
                 }
             }
@@ -180,7 +181,9 @@ final class AccessFile {
                         case "read" -> Role.READ;
                         case "write" -> Role.WRITE;
                         case "admin" -> Role.ADMIN;
-                        default -> throw new IllegalArgumentException("has the unknown role '" + LogEscaper.escape(strip(word)) + "'");
+                        default ->
+                            throw new IllegalArgumentException(
+                                    "has the unknown role '" + LogEscaper.escape(strip(word)) + "'");
                     });
         }
         return roles;

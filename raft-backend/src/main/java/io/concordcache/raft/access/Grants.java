@@ -186,8 +186,8 @@ public record Grants(
         }
 
         private String missing(Role role, String cacheName) {
-            return "lacks role '" + role.name().toLowerCase(Locale.ROOT) + "' on cache '"
-                    + LogEscaper.escape(cacheName) + "'";
+            return "lacks role '" + role.name().toLowerCase(Locale.ROOT) + "' on cache '" + LogEscaper.escape(cacheName)
+                    + "'";
         }
 
         @Override

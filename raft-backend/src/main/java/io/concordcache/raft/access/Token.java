@@ -77,7 +77,8 @@ public final class Token {
      */
     public static Secret check(Secret text, String where) {
         if (text.value().length() < MIN_LENGTH || !text.value().chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-            throw new StartException(where + " holds no valid token: use at least " + MIN_LENGTH + " printable ASCII characters without spaces, for example from 'openssl rand -hex 32'");
+            throw new StartException(where + " holds no valid token: use at least " + MIN_LENGTH
+                    + " printable ASCII characters without spaces, for example from 'openssl rand -hex 32'");
         }
         return text;
     }

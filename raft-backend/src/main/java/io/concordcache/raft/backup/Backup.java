@@ -216,7 +216,8 @@ public final class Backup {
                 .toList();
         if (!existing.isEmpty()) {
             throw new BackupException(
-                    "nothing was restored from " + file + ": the cluster already has a cache '" + existing.get(0) + "'" + (existing.size() == 1 ? "" : " (and " + (existing.size() - 1) + " more from the backup)")
+                    "nothing was restored from " + file + ": the cluster already has a cache '" + existing.get(0) + "'"
+                            + (existing.size() == 1 ? "" : " (and " + (existing.size() - 1) + " more from the backup)")
                             + "; restore into a new cluster, or replace its caches with " + REPLACE,
                     null);
         }

@@ -153,7 +153,8 @@ final class CacheRestorer extends BackupVisitor {
         }
         var unused = store.submit(new Command.DestroyCache(replaced.id()));
         Outcome created = store.execute(new Command.CreateCache(definition));
-        var unusedToo = Definitions.destroy(store, replaced); // removes its amendments, and throws if the destroy was rejected
+        var unusedToo =
+                Definitions.destroy(store, replaced); // removes its amendments, and throws if the destroy was rejected
         return created;
     }
 
@@ -202,7 +203,8 @@ final class CacheRestorer extends BackupVisitor {
             Outcome.Status status =
                     store.executeAll(new Command.Batch(id, writes)).get(0).status();
             if (status == Outcome.Status.NO_CACHE) {
-                throw new ConflictException("the cache '" + namesInStore.get(id) + "' was destroyed during the restore");
+                throw new ConflictException(
+                        "the cache '" + namesInStore.get(id) + "' was destroyed during the restore");
             }
             if (status != Outcome.Status.LOCKED) {
                 entries += writes.size();

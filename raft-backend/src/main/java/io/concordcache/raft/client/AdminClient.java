@@ -1,8 +1,8 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.log.RatisLogging;
-import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.RatisVersion;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.ClusterAdmin;
@@ -38,7 +38,8 @@ public final class AdminClient implements AutoCloseable {
     private AdminClient(ClientSettings settings) {
         TlsSettings secured = settings.tls();
         tls = secured == null ? null : Tls.open(secured);
-        channels = new MemberChannels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), Traces.found());
+        channels =
+                new MemberChannels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), Traces.found());
         try {
             member = new ServerSelector(settings, channels).select();
         } catch (RuntimeException e) {

@@ -188,7 +188,8 @@ final class ChangeFeeds {
             }
             Member asked = servers.current();
             unansweredSince = System.nanoTime();
-            stream = channels.subscribe(asked, cacheId, needsValues, this::received, failure -> onStreamClosed(asked, failure));
+            stream = channels.subscribe(
+                    asked, cacheId, needsValues, this::received, failure -> onStreamClosed(asked, failure));
             stream.request(2);
         }
 

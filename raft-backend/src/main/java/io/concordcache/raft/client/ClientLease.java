@@ -73,8 +73,8 @@ final class ClientLease implements MemberChannels.Listener {
      */
     synchronized LeasedCopies.CacheView<Entry> open(long cacheId, long maxEntries) {
         SharedCache shared = caches.computeIfAbsent(cacheId, id -> {
-            NearCacheMap<Bytes, LeasedCopies.CachedRead<Entry>> map =
-                    new NearCacheMap<>(pool, maxEntries, (key, copy) -> HeapEstimator.ofNearCacheEntry(key, copy.entry()));
+            NearCacheMap<Bytes, LeasedCopies.CachedRead<Entry>> map = new NearCacheMap<>(
+                    pool, maxEntries, (key, copy) -> HeapEstimator.ofNearCacheEntry(key, copy.entry()));
             return new SharedCache(copies.open(id, map), map);
         });
         shared.readers++;
@@ -155,7 +155,8 @@ final class ClientLease implements MemberChannels.Listener {
     @Override
     public void onDisconnect(Member member) {
         Member asked = grantor.get();
-        if (asked != null && asked.address().equals(member.address())) { // by address: its id may have been discovered since
+        if (asked != null
+                && asked.address().equals(member.address())) { // by address: its id may have been discovered since
             var unused = copies.abandonLease();
         }
     }

@@ -17,8 +17,8 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.log.RatisLogging;
-import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.RatisVersion;
 import io.concordcache.raft.ratis.link.RefusedLinkException;
 import io.concordcache.raft.ratis.link.ResponseMapper;
@@ -250,8 +250,8 @@ public final class ClientStore implements CacheStore {
                     }
                     return ResponseMapper.toAppendResult(response, failure);
                 })
-                .thenCompose(logged ->
-                        feeds.awaitDelivery(logged.index(), entry.commands()).thenApply(heard -> logged.applied(commit)));
+                .thenCompose(logged -> feeds.awaitDelivery(logged.index(), entry.commands())
+                        .thenApply(heard -> logged.applied(commit)));
     }
 
     private void checkOpen() {
@@ -294,7 +294,9 @@ public final class ClientStore implements CacheStore {
 
     @Override
     public EntryReader reader(long cacheId, @Nullable NearBounds near) {
-        return near == null ? CacheStore.super.reader(cacheId, null) : new NearCacheReader(cacheId, near, readerContext);
+        return near == null
+                ? CacheStore.super.reader(cacheId, null)
+                : new NearCacheReader(cacheId, near, readerContext);
     }
 
     /**

@@ -111,7 +111,8 @@ final class NearCacheReader implements EntryReader {
         return found.entry();
     }
 
-    private LeasedCopies.@Nullable CachedRead<Entry> leasedEntry(ClientLease from, LeasedCopies.CacheView<Entry> kept, Bytes key) {
+    private LeasedCopies.@Nullable CachedRead<Entry> leasedEntry(
+            ClientLease from, LeasedCopies.CacheView<Entry> kept, Bytes key) {
         servers.checkOpen();
         long now = System.nanoTime();
         from.renewIfDue(now);

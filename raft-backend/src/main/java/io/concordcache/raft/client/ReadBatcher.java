@@ -173,7 +173,8 @@ final class ReadBatcher {
         }
         reads.recordResponse(entries);
         for (int i = 0; i < together.size(); i++) {
-            boolean kept = response instanceof Response.LeasedEntries some && some.cacheable().get(i);
+            boolean kept = response instanceof Response.LeasedEntries some
+                    && some.cacheable().get(i);
             together.get(i).complete(new Result(entries.entries().get(i), kept));
         }
     }

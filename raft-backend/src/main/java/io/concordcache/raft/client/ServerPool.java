@@ -398,7 +398,8 @@ final class ServerPool {
         if (indirect && response instanceof Response.NotLeader) {
             channels.reconnect(asked); // a 0.2.0 member; the load balancer may have another that forwards
         }
-        if (response instanceof Response.NotLeader || ResponseMapper.toException(response) instanceof StoreUnavailableException) {
+        if (response instanceof Response.NotLeader
+                || ResponseMapper.toException(response) instanceof StoreUnavailableException) {
             failOver(asked);
         }
     }

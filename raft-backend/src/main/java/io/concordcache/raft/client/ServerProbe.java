@@ -80,7 +80,8 @@ final class ServerProbe implements CircuitBreaker.Probe {
         if (failure != null) {
             failures.put(
                     member, member + " does not respond (" + Causes.of(failure).getMessage() + ")");
-        } else if (response != null && ResponseMapper.toException(response) instanceof StoreUnavailableException unavailable) {
+        } else if (response != null
+                && ResponseMapper.toException(response) instanceof StoreUnavailableException unavailable) {
             failures.put(member, member + " responds: " + unavailable.getMessage());
         } else {
             servers.onQuorumFound(member);

@@ -194,7 +194,8 @@ public final class GroupCommit implements AutoCloseable {
         StackHeadroomCheck.require();
         breaker.check();
         long now = System.nanoTime();
-        CommitBatch.PendingCommand pending = new CommitBatch.PendingCommand(command, size, now + timeoutNanos, traces.here(), succession);
+        CommitBatch.PendingCommand pending =
+                new CommitBatch.PendingCommand(command, size, now + timeoutNanos, traces.here(), succession);
         CommitBatch next;
         boolean first;
         synchronized (this) {
@@ -249,7 +250,8 @@ public final class GroupCommit implements AutoCloseable {
         sequence++;
         entriesSent++;
         commandsSent += members.size();
-        CommitBatch batch = new CommitBatch(new LogEntry(0, client, sequence, sequence - 1, CommitBatch.commands(members)), members);
+        CommitBatch batch = new CommitBatch(
+                new LogEntry(0, client, sequence, sequence - 1, CommitBatch.commands(members)), members);
         inFlight = batch;
         return batch;
     }
@@ -421,7 +423,8 @@ public final class GroupCommit implements AutoCloseable {
             }
             next = closed == null ? takeNext() : null;
         }
-        StoreException told = batch.doubtful && !batch.isRegistration() ? unknown("a retry was rejected", failure) : failure;
+        StoreException told =
+                batch.doubtful && !batch.isRegistration() ? unknown("a retry was rejected", failure) : failure;
         batch.endSpan(told);
         ended.forEach(pending -> pending.completeExceptionally(told));
         if (next != null) {

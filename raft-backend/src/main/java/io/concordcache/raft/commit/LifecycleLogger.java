@@ -58,7 +58,8 @@ public final class LifecycleLogger {
             } else if (!warned && nanoTime.getAsLong() - lost >= PATIENCE.toNanos()) {
                 warned = true;
                 LOG.warn(
-                        "No leader for {}, as far as {} knows: writes and linearizable reads fail until a majority of the" + " members are running and can reach each other",
+                        "No leader for {}, as far as {} knows: writes and linearizable reads fail until a majority of the"
+                                + " members are running and can reach each other",
                         since(lost),
                         who);
             }

@@ -89,9 +89,8 @@ public final class WritePipeline {
 
     private CompletableFuture<List<Outcome>> submitChunk(int index, int count, Bytes content, List<Outcome> before) {
         if (index > 0 && !before.get(0).held()) {
-            return CompletableFuture.failedFuture(
-                    new StoreUnavailableException(
-                            "not applied: the chunks of a large write did not arrive within a minute of each other; retry"));
+            return CompletableFuture.failedFuture(new StoreUnavailableException(
+                    "not applied: the chunks of a large write did not arrive within a minute of each other; retry"));
         }
         long transfer = index == 0 ? 0 : before.get(0).afterVersion();
         Command.Part part = new Command.Part(transfer, index, count, content);
@@ -122,7 +121,8 @@ public final class WritePipeline {
     }
 
     private void check(Command.Write write) {
-        if (write.then() instanceof Mutation.Put put) { // no entry with an oversized key exists, so removals need no check
+        if (write.then()
+                instanceof Mutation.Put put) { // no entry with an oversized key exists, so removals need no check
             checkKey(write.key());
             checkValue(put.value());
         }

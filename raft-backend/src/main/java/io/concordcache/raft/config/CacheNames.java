@@ -31,9 +31,11 @@ public final class CacheNames {
         for (int i = 0; i < name.length(); i = name.offsetByCodePoints(i, 1)) {
             int c = name.codePointAt(i);
             if (MessageText.isUnsafe(c)) {
-                throw new IllegalArgumentException("the cache name " + MessageText.quote(name) + " contains the character "
-                        + MessageText.escape(c) + " at position " + i + " (from 0); control characters, line separators and"
-                        + " unpaired surrogates are not allowed in names");
+                throw new IllegalArgumentException(
+                        "the cache name " + MessageText.quote(name) + " contains the character "
+                                + MessageText.escape(c) + " at position " + i
+                                + " (from 0); control characters, line separators and"
+                                + " unpaired surrogates are not allowed in names");
             }
         }
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;

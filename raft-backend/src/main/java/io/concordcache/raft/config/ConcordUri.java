@@ -110,8 +110,9 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
     private static String servers(URI uri, String list) {
         String trimmed = list.endsWith("/") ? list.substring(0, list.length() - 1) : list;
         if (trimmed.isEmpty() || trimmed.indexOf('/') >= 0) {
-            throw new ConfigurationException("the cache manager's URI " + show(uri)
-                    + " names no servers; write concord://HOST:PORT,HOST:PORT, followed only by an optional ?key=value");
+            throw new ConfigurationException(
+                    "the cache manager's URI " + show(uri)
+                            + " names no servers; write concord://HOST:PORT,HOST:PORT, followed only by an optional ?key=value");
         }
         return decode(uri, trimmed);
     }
@@ -137,8 +138,8 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
             String key = decode(uri, pair.substring(0, equals));
             String text = decode(uri, pair.substring(equals + 1));
             if (values.put(key, new RawValue(key, text, Origin.QUERY)) != null) {
-                throw new ConfigurationException(
-                        "the query of the cache manager's URI gives " + MessageText.quote(key) + " more than once; keep one");
+                throw new ConfigurationException("the query of the cache manager's URI gives " + MessageText.quote(key)
+                        + " more than once; keep one");
             }
         }
         return new ArrayList<>(values.values());

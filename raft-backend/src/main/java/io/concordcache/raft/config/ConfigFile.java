@@ -87,7 +87,8 @@ final class ConfigFile {
         try {
             file = fileSystem.getPath(path);
         } catch (InvalidPathException e) {
-            throw new ConfigurationException("the configuration file " + MessageText.quote(path) + " is not a valid path", e);
+            throw new ConfigurationException(
+                    "the configuration file " + MessageText.quote(path) + " is not a valid path", e);
         }
         String shown = "the configuration file " + MessageText.quote(path);
         String absolute = " (" + file.toAbsolutePath() + ")";
@@ -117,8 +118,8 @@ final class ConfigFile {
             return read("classpath:" + resource, url);
         } catch (IOException e) {
             throw new ConfigurationException(
-                    "the configuration " + MessageText.quote(resource) + " on the class path (" + url + ") cannot be read: "
-                            + e.getMessage(),
+                    "the configuration " + MessageText.quote(resource) + " on the class path (" + url
+                            + ") cannot be read: " + e.getMessage(),
                     e);
         }
     }
@@ -196,7 +197,8 @@ final class ConfigFile {
             if (first != null) {
                 throw problem(
                         key,
-                        "the key " + MessageText.quote(key.getValue()) + " also appears on line " + line(first) + "; keep one");
+                        "the key " + MessageText.quote(key.getValue()) + " also appears on line " + line(first)
+                                + "; keep one");
             }
             value(parent.isEmpty() ? key.getValue() : parent + "." + key.getValue(), key, depth);
         }
@@ -269,7 +271,8 @@ final class ConfigFile {
         }
         if (node instanceof AliasEvent || node.getAnchor().isPresent()) {
             String name = node.getAnchor().map(Anchor::getValue).orElse("");
-            throw problem(node, "anchors and aliases are not allowed (" + MessageText.quote(name) + "); write the value out");
+            throw problem(
+                    node, "anchors and aliases are not allowed (" + MessageText.quote(name) + "); write the value out");
         }
         Optional<String> tag = Optional.empty();
         if (node instanceof ScalarEvent scalar) {

@@ -64,8 +64,8 @@ final class MemberResolver {
             return found.get(0);
         }
         if (named != null) {
-            throw new IllegalArgumentException(
-                    "member is " + MessageText.quote(named) + ", but the members are " + members + "; name one of them");
+            throw new IllegalArgumentException("member is " + MessageText.quote(named) + ", but the members are "
+                    + members + "; name one of them");
         }
         throw new IllegalArgumentException((found.isEmpty()
                         ? "none of the members " + members + " has an address of this machine"

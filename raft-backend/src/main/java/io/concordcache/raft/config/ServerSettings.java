@@ -131,7 +131,8 @@ public record ServerSettings(
         RawValue servers = byKey.get(SettingTable.SERVERS.key());
         if (servers != null && SettingTable.SERVERS.parse(servers) != null) {
             throw new ConfigurationException(
-                    "servers is for clients, but this is a server; remove it, or set members instead (servers: " + servers.origin() + ")");
+                    "servers is for clients, but this is a server; remove it, or set members instead (servers: "
+                            + servers.origin() + ")");
         }
     }
 

@@ -46,7 +46,7 @@ final class SettingTable {
             ValueType.name(),
             MemberSettings.DEFAULT_CLUSTER_NAME,
             "The name of the cluster that the node belongs to. Nodes with different names never"
-                            + " exchange entries.");
+                    + " exchange entries.");
 
     static final Setting<Durability> DURABILITY = Setting.of(
                     "durability",
@@ -146,8 +146,7 @@ final class SettingTable {
                     "tls.client-certificate",
                     ValueType.choiceOf("word", "required", "optional"),
                     "required",
-                    "Whether clients must present a certificate. Members always present theirs to each"
-                            + " other.")
+                    "Whether clients must present a certificate. Members always present theirs to each" + " other.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Path> ACCESS_FILE = Setting.of(
@@ -185,8 +184,7 @@ final class SettingTable {
                             + " immediately. A client opens two to each member that it uses, and members open a few to"
                             + " each other.")
             .withTradeOffs(
-                    "Clients and other members are refused.",
-                    "Each connection takes a thread and a few hundred KB.")
+                    "Clients and other members are refused.", "Each connection takes a thread and a few hundred KB.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> ADDRESS_LIMIT = Setting.of(
@@ -194,9 +192,7 @@ final class SettingTable {
                     ValueType.count("number of connections", 1, Integer.MAX_VALUE),
                     (long) SecuritySettings.Limits.DEFAULT.connectionsPerAddress(),
                     "The maximum number of incoming connections from one address.")
-            .withTradeOffs(
-                    "Clients that share an address are refused.",
-                    "One faulty host can use up all connections.")
+            .withTradeOffs("Clients that share an address are refused.", "One faulty host can use up all connections.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> CACHE_LIMIT = Setting.of(
@@ -204,9 +200,7 @@ final class SettingTable {
                     ValueType.count("number of caches", 1, Integer.MAX_VALUE),
                     (long) SecuritySettings.Limits.DEFAULT.caches(),
                     "The maximum number of caches. The leader's setting applies.")
-            .withTradeOffs(
-                    "Caches cannot be created.",
-                    "A faulty caller can fill the heap with empty caches.")
+            .withTradeOffs("Caches cannot be created.", "A faulty caller can fill the heap with empty caches.")
             .onlyFor(STORES);
 
     static final Setting<String> PLAINTEXT = Setting.of(
@@ -428,8 +422,7 @@ final class SettingTable {
                     "The time after which a snapshot is taken if anything was written since the last one."
                             + " If left at its default, it is deferred as `snapshot.entries` is.")
             .withTradeOffs(
-                    "As for `snapshot.entries`.",
-                    "A node with few writes replays a longer log when it restarts.")
+                    "As for `snapshot.entries`.", "A node with few writes replays a longer log when it restarts.")
             .onlyFor(STORES);
 
     static final Setting<Long> KEY_LIMIT = Setting.of(
@@ -452,8 +445,7 @@ final class SettingTable {
                             + " not those of its clients. Use the same on all nodes.")
             .withTradeOffs(
                     "Operations with legitimate values fail.",
-                    "One huge value delays all operations behind it and takes several times its size in"
-                            + " memory.");
+                    "One huge value delays all operations behind it and takes several times its size in" + " memory.");
 
     static final Setting<MemoryLimit> MEMORY_MAX = Setting.of(
                     "memory.max",
@@ -503,8 +495,7 @@ final class SettingTable {
                     "admin-client-certificate",
                     ValueType.choiceOf("word", "required", "optional"),
                     "optional",
-                    "Whether callers of the admin port, including health probes, must present a"
-                            + " certificate.")
+                    "Whether callers of the admin port, including health probes, must present a" + " certificate.")
             .onlyFor(Set.of(NodeRole.SERVER));
 
     static final Setting<FilterMode> CLASS_FILTER = Setting.of(
@@ -543,8 +534,7 @@ final class SettingTable {
                             + " the default.")
             .withTradeOffs(
                     "Deep graphs are rejected.",
-                    "Each level takes up to 1.5 KB of thread stack, so raise `-Xss` when you exceed the"
-                            + " default.")
+                    "Each level takes up to 1.5 KB of thread stack, so raise `-Xss` when you exceed the" + " default.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<Long> MAX_ENTRIES = Setting.of(
@@ -553,7 +543,8 @@ final class SettingTable {
                             .orWord(CacheSettings.UNLIMITED_WORD, CacheSettings.UNLIMITED),
                     10_000L,
                     "The maximum number of entries in the cache. Beyond it, entries are evicted.")
-            .withTradeOffs("Entries are evicted before they are used again.", "The heap fills up; `unlimited` has no bound.");
+            .withTradeOffs(
+                    "Entries are evicted before they are used again.", "The heap fills up; `unlimited` has no bound.");
 
     static final Setting<Long> MAX_BYTES = Setting.of(
                     "max-bytes",
@@ -570,9 +561,7 @@ final class SettingTable {
                     CacheLayer.NO_TIME_TO_LIVE,
                     "The TTL of an entry after its creation or last update. Applies only if the cache's"
                             + " JCache configuration leaves the expiry policy at eternal.")
-            .withTradeOffs(
-                    "Entries expire before they are used again.",
-                    "Readers see stale data for longer.");
+            .withTradeOffs("Entries expire before they are used again.", "Readers see stale data for longer.");
 
     static final Setting<Duration> REFRESH_AFTER = Setting.of(
                     "refresh-after",
@@ -676,9 +665,7 @@ final class SettingTable {
                     ValueType.size(64, 128 * MB),
                     KB,
                     "The serialized size from which values are compressed.")
-            .withTradeOffs(
-                    "Compressing small values costs CPU and saves little.",
-                    "Large values stay uncompressed.")
+            .withTradeOffs("Compressing small values costs CPU and saves little.", "Large values stay uncompressed.")
             .onlyFor(APPLICATIONS);
 
     /** The settings of the node, in the order in which they are printed. */

@@ -179,9 +179,10 @@ public final class SettingsLoader {
     private static ConfigurationException unknown(String written, Origin origin, Collection<String> known) {
         String help = SpellingSuggester.suggest(written, known)
                 .map(nearest -> "did you mean " + MessageText.quote(nearest) + "?")
-                .orElseGet(
-                        () -> "the known settings are " + known.stream().map(MessageText::shorten).collect(Collectors.joining(", ")));
-        return new ConfigurationException("unknown setting " + MessageText.quote(written) + " (" + origin + "); " + help);
+                .orElseGet(() -> "the known settings are "
+                        + known.stream().map(MessageText::shorten).collect(Collectors.joining(", ")));
+        return new ConfigurationException(
+                "unknown setting " + MessageText.quote(written) + " (" + origin + "); " + help);
     }
 
     /** Returns the keys that this one may be a misspelling of: those of the cache that it names, or else all. */

@@ -253,7 +253,8 @@ record ValueType<T>(
         try {
             return Member.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("contains " + MessageText.quote(text) + ", which is not a valid member", e);
+            throw new IllegalArgumentException(
+                    "contains " + MessageText.quote(text) + ", which is not a valid member", e);
         }
     }
 
@@ -361,7 +362,8 @@ record ValueType<T>(
                 Arrays.stream(text.split(",", -1)).map(String::strip).toList();
         for (String pattern : patterns) {
             if (!isClassPattern(pattern)) {
-                throw new IllegalArgumentException("contains " + MessageText.quote(pattern) + ", which is not a valid class pattern");
+                throw new IllegalArgumentException(
+                        "contains " + MessageText.quote(pattern) + ", which is not a valid class pattern");
             }
         }
         return patterns;

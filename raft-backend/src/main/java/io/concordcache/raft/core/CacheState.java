@@ -564,7 +564,9 @@ public final class CacheState {
     public long transferBytes() {
         return transfers.isEmpty()
                 ? 0
-                : transfers.values().stream().mapToLong(ChunkedTransfer::expectedBytes).sum();
+                : transfers.values().stream()
+                        .mapToLong(ChunkedTransfer::expectedBytes)
+                        .sum();
     }
 
     List<Outcome> receive(Command.Part part, long stamp, List<Change> changes) {

@@ -25,7 +25,8 @@ public final class Forecast {
      * @param applied the last applied timestamp; a new leader has applied all entries of earlier leaders
      */
     public LogEntry next(LogEntry entry, long applied) {
-        long first = Stamp.next(Math.max(last, applied), entry.leaderMillis()); // the entry's clock tick takes the first timestamp
+        long first = Stamp.next(
+                Math.max(last, applied), entry.leaderMillis()); // the entry's clock tick takes the first timestamp
         last = first + entry.commands().size();
         return hasToCome(entry)
                 ? new LogEntry(

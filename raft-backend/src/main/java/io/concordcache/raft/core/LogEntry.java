@@ -25,8 +25,9 @@ public record LogEntry(long leaderMillis, ClientId client, long sequence, long a
         commands = List.copyOf(commands);
         for (Command command : commands) {
             if (command instanceof Command.Register != registers) {
-                throw new IllegalArgumentException("Register is the only command allowed without a session, and is not allowed in one: "
-                        + command.getClass().getSimpleName());
+                throw new IllegalArgumentException(
+                        "Register is the only command allowed without a session, and is not allowed in one: "
+                                + command.getClass().getSimpleName());
             }
         }
     }

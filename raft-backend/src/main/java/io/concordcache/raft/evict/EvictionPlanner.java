@@ -123,7 +123,8 @@ public final class EvictionPlanner {
     /** Processes applied changes; returns the resulting evictions, which the caller writes to the log. */
     public List<Command.Write> applied(List<Change> changes, CacheState state) {
         lastStamp = state.lastStamp();
-        List<Command.Write> evictions = state.timesAmended() == policiesAmended ? List.of() : applyDefinitionUpdates(state);
+        List<Command.Write> evictions =
+                state.timesAmended() == policiesAmended ? List.of() : applyDefinitionUpdates(state);
         for (Change change : changes) {
             if (change.kind() == Change.Kind.DESTROYED) {
                 policies.remove(change.cacheId());

@@ -242,7 +242,9 @@ final class EvictionPolicy {
         }
         boolean isByCount = !weighted || entries.estimatedSize() + victims.size() > definition.maxEntries();
         listener.evicting(
-                definition, isShrunk ? EvictionCause.MEMORY : isByCount ? EvictionCause.MAX_ENTRIES : EvictionCause.MAX_BYTES, victims.size());
+                definition,
+                isShrunk ? EvictionCause.MEMORY : isByCount ? EvictionCause.MAX_ENTRIES : EvictionCause.MAX_BYTES,
+                victims.size());
         List<Command.Write> taken = List.copyOf(victims);
         victims.clear();
         return taken;

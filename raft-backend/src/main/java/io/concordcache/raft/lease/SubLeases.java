@@ -148,8 +148,9 @@ public final class SubLeases {
     private final IndexBudget budget;
     private final Map<Long, Lease> leases = new HashMap<>();
     private final KeyHolderIndex<Lease> holders = new KeyHolderIndex<>();
-    private final TreeSet<Registration> expiring = new TreeSet<>(
-            Comparator.<Registration>comparingLong(note -> note.expiresAtMillis).thenComparingLong(note -> note.number));
+    private final TreeSet<Registration> expiring =
+            new TreeSet<>(Comparator.<Registration>comparingLong(note -> note.expiresAtMillis)
+                    .thenComparingLong(note -> note.number));
     private final KeyWriteSketch writeSketch = new KeyWriteSketch();
     private final Map<String, Probation> late = new HashMap<>();
     private final InvalidationCollector touching = new InvalidationCollector();

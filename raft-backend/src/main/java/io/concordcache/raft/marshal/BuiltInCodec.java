@@ -38,8 +38,10 @@ public record BuiltInCodec<T>(
     static final List<BuiltInCodec<?>> ALL = List.of(
             new BuiltInCodec<>(Tag.BYTE, Byte.class, (out, v) -> out.writeByte(v), EncodingReader::readByte),
             new BuiltInCodec<>(Tag.SHORT, Short.class, (out, v) -> out.writeShort(v), in -> (short) in.readShort()),
-            new BuiltInCodec<>(Tag.CHARACTER, Character.class, (out, v) -> out.writeShort(v), in -> (char) in.readShort()),
-            new BuiltInCodec<>(Tag.INTEGER, Integer.class, (out, v) -> out.writeZigzag(v), EncodingReader::readZigzagInt),
+            new BuiltInCodec<>(
+                    Tag.CHARACTER, Character.class, (out, v) -> out.writeShort(v), in -> (char) in.readShort()),
+            new BuiltInCodec<>(
+                    Tag.INTEGER, Integer.class, (out, v) -> out.writeZigzag(v), EncodingReader::readZigzagInt),
             new BuiltInCodec<>(Tag.LONG, Long.class, (out, v) -> out.writeZigzag(v), EncodingReader::readZigzag),
             // Not the raw bits: all NaNs are equal, so they must have the same bytes.
             new BuiltInCodec<>(
@@ -83,7 +85,8 @@ public record BuiltInCodec<T>(
                     in -> Duration.ofSeconds(in.readZigzag(), readNanos(in))),
             new BuiltInCodec<>(Tag.LOCAL_DATE, LocalDate.class, BuiltInCodec::writeDate, BuiltInCodec::readDate),
             new BuiltInCodec<>(Tag.LOCAL_TIME, LocalTime.class, BuiltInCodec::writeTime, BuiltInCodec::readTime),
-            new BuiltInCodec<>(Tag.LOCAL_DATE_TIME, LocalDateTime.class, BuiltInCodec::writeDateTime, BuiltInCodec::readDateTime),
+            new BuiltInCodec<>(
+                    Tag.LOCAL_DATE_TIME, LocalDateTime.class, BuiltInCodec::writeDateTime, BuiltInCodec::readDateTime),
             new BuiltInCodec<>(
                     Tag.OFFSET_DATE_TIME,
                     OffsetDateTime.class,
@@ -92,7 +95,8 @@ public record BuiltInCodec<T>(
                         writeOffset(out, v.getOffset());
                     },
                     in -> OffsetDateTime.of(readDateTime(in), readOffset(in))),
-            new BuiltInCodec<>(Tag.ZONED_DATE_TIME, ZonedDateTime.class, BuiltInCodec::writeZoned, BuiltInCodec::readZoned),
+            new BuiltInCodec<>(
+                    Tag.ZONED_DATE_TIME, ZonedDateTime.class, BuiltInCodec::writeZoned, BuiltInCodec::readZoned),
             new BuiltInCodec<>(
                     Tag.YEAR, Year.class, (out, v) -> out.writeZigzag(v.getValue()), in -> Year.of(in.readZigzagInt())),
             new BuiltInCodec<>(

@@ -120,8 +120,7 @@ public final class EncodingReader implements Varint.Input {
     /** Fails if there are bytes left. */
     public void finish() {
         if (position != end) {
-            throw new MarshalException(
-                    "the bytes are corrupt: " + remaining() + " trailing bytes after the object");
+            throw new MarshalException("the bytes are corrupt: " + remaining() + " trailing bytes after the object");
         }
     }
 

@@ -159,7 +159,8 @@ public final class RecordShape {
         }
         RecordShape shape = type.isRecord() ? of(type) : null;
         if (shape == null) {
-            throw MarshalException.ofOtherVersion("a record was stored, but " + type + " is not a record in this JVM", null);
+            throw MarshalException.ofOtherVersion(
+                    "a record was stored, but " + type + " is not a record in this JVM", null);
         }
         @Nullable Object[] components = shape.defaults();
         for (int i = 0; i < names.length; i++) {

@@ -202,7 +202,8 @@ public final class StandardMarshaller implements Marshaller {
         String name = nestedString(bytes, body);
         body.finish();
         if (!type.isEnum()) {
-            throw MarshalException.ofOtherVersion("an enum was stored, but " + type + " is not an enum in this JVM", null);
+            throw MarshalException.ofOtherVersion(
+                    "an enum was stored, but " + type + " is not an enum in this JVM", null);
         }
         return constant(type, name);
     }
@@ -262,7 +263,8 @@ public final class StandardMarshaller implements Marshaller {
         RecordShape shape = type.isRecord() ? RecordShape.of(type) : null;
         if (shape == null) {
             throw MarshalException.ofOtherVersion(
-                    "a record was stored, but " + type + " is not a record in this JVM, or its package is not open to io.concordcache.raft.marshal",
+                    "a record was stored, but " + type
+                            + " is not a record in this JVM, or its package is not open to io.concordcache.raft.marshal",
                     null);
         }
         int[] targets = targets(bytes, body, shape, start);
@@ -319,7 +321,8 @@ public final class StandardMarshaller implements Marshaller {
     }
 
     private Object deserialize(byte[] bytes, int from, int end, ClassFilter.GraphCheck pass) {
-        Object common = ObjectInputFilter.Config.getSerialFilter() == null ? StringListReader.read(bytes, from, end) : null;
+        Object common =
+                ObjectInputFilter.Config.getSerialFilter() == null ? StringListReader.read(bytes, from, end) : null;
         return common == null ? deserializeGraph(bytes, from, end, pass) : common;
     }
 

@@ -2,11 +2,11 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.access.AccessFileWatcher;
 import io.concordcache.raft.commit.CircuitBreaker;
+import io.concordcache.raft.commit.ExpiryTicker;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.commit.LifecycleLogger;
 import io.concordcache.raft.commit.StoreThreads;
-import io.concordcache.raft.commit.ExpiryTicker;
 import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheState;
@@ -189,13 +189,23 @@ final class MemberComponents {
                 this::onClientsConfirmed,
                 buffers);
         replica = new Replica(
-                settings, registrations.memory(), directory.path(), clock, clients, snapshotWriter, new ReplicaEventDispatcher());
+                settings,
+                registrations.memory(),
+                directory.path(),
+                clock,
+                clients,
+                snapshotWriter,
+                new ReplicaEventDispatcher());
         replicaSupervisor = new ReplicaSupervisor(replica, new RaftServerStarter());
 
-        budgets = new MemberBudgets(cluster == null ? null : cluster.self(), registrations.memory(), forwarding.channels());
+        budgets = new MemberBudgets(
+                cluster == null ? null : cluster.self(), registrations.memory(), forwarding.channels());
         pressure = new MemoryPressure(this::dataLimit, registrations.memory());
         WriteAdmission admission = new WriteAdmission(
-                () -> replica.isLeading() ? replica.state() : null, this::dataLimit, this::onDataGrowth, registrations.memory());
+                () -> replica.isLeading() ? replica.state() : null,
+                this::dataLimit,
+                this::onDataGrowth,
+                registrations.memory());
         writer = new LogWriter(
                 cluster, replica::stateMachine, replica::memberOrNull, forwarding, observers, traces, admission);
         commit = groupCommit(registrations.breaker());
@@ -206,8 +216,10 @@ final class MemberComponents {
         PeerConnections others = new PeerConnections(cluster, replica, forwarding);
         barrier = new ReadBarrier(others, scheduler);
         reconnector = new PeerReconnector(others);
-        evictor = new Evictor(backgroundCommit, forwarding.channels(), scheduler, replica::state, new LocalLeaderLocator(), pressure);
-        statusReporter = new MemberStatusReporter(settings, directory, replica, barrier, meters, clients, registrations);
+        evictor = new Evictor(
+                backgroundCommit, forwarding.channels(), scheduler, replica::state, new LocalLeaderLocator(), pressure);
+        statusReporter =
+                new MemberStatusReporter(settings, directory, replica, barrier, meters, clients, registrations);
         leases = new ReadLeaseManager(
                 cluster == null ? "" : cluster.self().id(),
                 cluster == null ? Duration.ZERO : settings.readLease(),
@@ -216,7 +228,8 @@ final class MemberComponents {
                 scheduler,
                 backgroundCommit,
                 clients);
-        consistency = new ReadConsistency(settings, replica, leases::requestIfDue, barrier, clock, writes, registrations);
+        consistency =
+                new ReadConsistency(settings, replica, leases::requestIfDue, barrier, clock, writes, registrations);
         reads = new MemberReads(consistency, replica, evictor, cluster == null);
         changeStreams = new ChangeStreams(subscriptions, replica, consistency, buffers, settings.limits());
         snapshots = new MemberSnapshots(replica, backgroundCommit, groupDirectory());
@@ -247,7 +260,15 @@ final class MemberComponents {
         monitor = new MembershipMonitor(context, identity, replicaSupervisor, statusReporter, forwarding.channels());
         levels = new FeatureLevelUpgrader(replica, backgroundCommit, monitor, settings.operationTimeout());
         admin = new MemberAdmin(
-                settings, replicaSupervisor, voterReconciler, monitor, forwarding.channels(), snapshots, clients, levels, budgets);
+                settings,
+                replicaSupervisor,
+                voterReconciler,
+                monitor,
+                forwarding.channels(),
+                snapshots,
+                clients,
+                levels,
+                budgets);
         levelReconciler = new FeatureLevelReconciler(settings.featureLevel(), replica::level, admin::raiseLevel);
         gracefulShutdown = new GracefulShutdown(cluster, admin, monitor.prober(), hasDisk);
         RequestAuthorizer authorizer = new RequestAuthorizer(access, memberCheck, replica, consistency);
@@ -273,10 +294,12 @@ final class MemberComponents {
 
     private @Nullable Response handleSettingsRequest(Request request) {
         if (request instanceof Request.ServerDefinition asked && !asked.cache().isEmpty()) {
-            return new Response.ServerDefinition(registrations.serverDefinitions().apply(asked.cache()));
+            return new Response.ServerDefinition(
+                    registrations.serverDefinitions().apply(asked.cache()));
         }
         return request instanceof Request.Memory
-                ? new Response.Memory(registrations.memory().use(), registrations.memory().dataBounds())
+                ? new Response.Memory(
+                        registrations.memory().use(), registrations.memory().dataBounds())
                 : null;
     }
 
@@ -382,7 +405,12 @@ final class MemberComponents {
         @Override
         public boolean repair() {
             return cluster != null
-                    && new SnapshotRepair(settings.clusterName(), cluster, groupDirectory(), forwarding.channels(), closed::get)
+                    && new SnapshotRepair(
+                                    settings.clusterName(),
+                                    cluster,
+                                    groupDirectory(),
+                                    forwarding.channels(),
+                                    closed::get)
                             .repair();
         }
 

@@ -67,7 +67,8 @@ final class MemberLifecycle {
 
     MemberLifecycle(MemberComponents components) {
         this.components = components;
-        this.watchdog = new ErrorWatchdog(components.registrations.errors(), components.replicaSupervisor, components.admin);
+        this.watchdog =
+                new ErrorWatchdog(components.registrations.errors(), components.replicaSupervisor, components.admin);
     }
 
     MemberComponents components() {
@@ -135,7 +136,9 @@ final class MemberLifecycle {
 
     /** Returns whether an operator has to add this member. */
     private static boolean needsOperatorToAdd(ClusterSettings cluster) {
-        return cluster.joining() && !cluster.hasDynamicMembership() && !cluster.self().isLaterLife();
+        return cluster.joining()
+                && !cluster.hasDynamicMembership()
+                && !cluster.self().isLaterLife();
     }
 
     private void logStartup() {
@@ -207,10 +210,12 @@ final class MemberLifecycle {
                 deadline.deferred();
             }
             if (deadline.hasPassed(hasSeenLeader)) {
-                String usual = components.statusReporter.leader() == null ? "no leader was elected" : "it did not catch up";
+                String usual =
+                        components.statusReporter.leader() == null ? "no leader was elected" : "it did not catch up";
                 throw new StartException("the member in " + components.directory.path() + " did not serve within "
                         + deadline.seconds() + " s: "
-                        + Objects.requireNonNullElse(components.statusReporter.problem(), usual + "; see concord status"));
+                        + Objects.requireNonNullElse(
+                                components.statusReporter.problem(), usual + "; see concord status"));
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new StartException("interrupted while the store was starting");
@@ -309,7 +314,8 @@ final class MemberLifecycle {
             RatisMember ending = components.replicaSupervisor.awaitStart();
             if (ending != null) {
                 ending.close();
-                components.replicaSupervisor.awaitTermination(); // or the next store in this directory could find files still being written
+                components.replicaSupervisor
+                        .awaitTermination(); // or the next store in this directory could find files still being written
             }
             if (components.tls != null) {
                 components.tls.close();

@@ -120,7 +120,9 @@ final class MemberSupervisor implements AutoCloseable {
         } else {
             logRestart(decision);
         }
-        ended.components().replicaSupervisor.retire(new StoreUnavailableException(isFinal ? message : message + ". It is rejoining"));
+        ended.components()
+                .replicaSupervisor
+                .retire(new StoreUnavailableException(isFinal ? message : message + ". It is rejoining"));
         MemberLauncher.Handover handover = handover(ended, decision);
         while (!isFinal && !closed) {
             try {

@@ -40,7 +40,8 @@ public final class AdmissionPolicy {
                 return new Refused("there is already a member " + known);
             }
             if (isRunning.test(known)) {
-                return new Refused("the member " + known + " is running, so " + added.address() + " cannot replace it; give each member a unique name");
+                return new Refused("the member " + known + " is running, so " + added.address()
+                        + " cannot replace it; give each member a unique name");
             }
             replaced.add(known);
         }

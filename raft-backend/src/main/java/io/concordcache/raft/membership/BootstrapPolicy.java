@@ -39,7 +39,8 @@ final class BootstrapPolicy {
                     .findFirst()
                     .orElse(null);
             // The id of a later incarnation implies its directory; that of a first one does not.
-            boolean isMeant = here.callerIncarnation() == peers.own().incarnation() || (self.isLaterLife() && self.equals(listed));
+            boolean isMeant = here.callerIncarnation() == peers.own().incarnation()
+                    || (self.isLaterLife() && self.equals(listed));
             if (listed != null && isMeant) {
                 return new Decision.Bootstrap(
                         listed,
@@ -63,7 +64,8 @@ final class BootstrapPolicy {
             if (here != null
                     && !here.hasGroup()
                     && here.member().name().equals(member.name())
-                    && PeerSeedLists.covers(here.configuredMembers(), List.of(context.self()))) { // else it could not follow
+                    && PeerSeedLists.covers(
+                            here.configuredMembers(), List.of(context.self()))) { // else it could not follow
                 without.put(member.name(), here);
             }
         }
@@ -129,7 +131,8 @@ final class BootstrapPolicy {
                 directories.put(here.member().id(), here.incarnation());
             }
         }
-        int voters = context.cluster().hasDynamicMembership() ? context.cluster().voters() : members.size();
+        int voters =
+                context.cluster().hasDynamicMembership() ? context.cluster().voters() : members.size();
         return new Decision.Bootstrap(self, Membership.of(members, voters), context.newClusterId(0), directories);
     }
 }

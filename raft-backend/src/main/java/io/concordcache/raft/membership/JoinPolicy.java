@@ -42,7 +42,9 @@ final class JoinPolicy {
         }
         if (cluster.joining() && !cluster.hasDynamicMembership()) {
             return cluster.others().isEmpty()
-                    ? new Decision.Stop(cluster.self() + " is to join a cluster, but the setting members names no other member; add the address of a running member")
+                    ? new Decision.Stop(
+                            cluster.self()
+                                    + " is to join a cluster, but the setting members names no other member; add the address of a running member")
                     : join(peers, ClusterId.NONE);
         }
         if (cluster.hasDynamicMembership() && !cluster.joining() && seeds.merge(lists(peers))) {
@@ -67,7 +69,10 @@ final class JoinPolicy {
     }
 
     private List<List<Member>> lists(ProbeResults peers) {
-        return others().map(peers::at).filter(Objects::nonNull).map(ProbeResult::configuredMembers).toList();
+        return others().map(peers::at)
+                .filter(Objects::nonNull)
+                .map(ProbeResult::configuredMembers)
+                .toList();
     }
 
     private Stream<Member> others() {
@@ -90,10 +95,11 @@ final class JoinPolicy {
                 return "the member at " + other.address() + " is " + here.member() + ", but the list says " + other
                         + "; give all members the same list";
             }
-            List<Member> list = here == null ? peerSeeds.listOf(other) : here.hasGroup() ? null : here.configuredMembers();
+            List<Member> list =
+                    here == null ? peerSeeds.listOf(other) : here.hasGroup() ? null : here.configuredMembers();
             if (list != null && !names(list).equals(names(cluster.members()))) {
-                return "the member lists differ: " + cluster.self() + " was started with "
-                        + cluster.members() + ", " + other + " with " + list + "; give all members the same list";
+                return "the member lists differ: " + cluster.self() + " was started with " + cluster.members() + ", "
+                        + other + " with " + list + "; give all members the same list";
             }
         }
         return null;
@@ -110,7 +116,9 @@ final class JoinPolicy {
                 .filter(here -> !here.members().isEmpty())
                 .toList();
         for (ProbeResult here : existing) {
-            if (knowsName(here) || (!cluster.hasDynamicMembership() && names(here.configuredMembers()).contains(self.name()))) {
+            if (knowsName(here)
+                    || (!cluster.hasDynamicMembership()
+                            && names(here.configuredMembers()).contains(self.name()))) {
                 return lostDirectory(here);
             }
         }

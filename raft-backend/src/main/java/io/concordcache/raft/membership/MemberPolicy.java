@@ -333,7 +333,9 @@ public final class MemberPolicy {
                 return new Decision.Wait(moved
                         + ". It rejoins by itself once the others have a quorum. If they have moved too,"
                         + " correct the list of members and restart this member; else start it at its old address, or "
-                        + (context.cluster().startsEmpty() ? OperatorAdvice.reset(context) : "run: " + OperatorAdvice.recover(own)));
+                        + (context.cluster().startsEmpty()
+                                ? OperatorAdvice.reset(context)
+                                : "run: " + OperatorAdvice.recover(own)));
             }
         }
         if (running != null && running.leader() != null) {

@@ -36,7 +36,8 @@ public final class PeerSeedLists {
      * without a cluster, so does a caller whose list covers its own: this is how a cluster that has moved away from its
      * seeds announces itself and keeps them from bootstrapping a second one.
      */
-    public synchronized void recordProbe(Request.PeerIdentity caller, ClusterId callerId, ClusterId ownId, long nowNanos) {
+    public synchronized void recordProbe(
+            Request.PeerIdentity caller, ClusterId callerId, ClusterId ownId, long nowNanos) {
         String name = caller.self().name();
         if (!ownId.isKnown() && seeds.stream().anyMatch(seed -> seed.name().equals(name))) {
             lists.put(name, caller.members());

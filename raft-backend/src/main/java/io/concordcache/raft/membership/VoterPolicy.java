@@ -90,7 +90,8 @@ public final class VoterPolicy {
      * would prevent a quorum are dropped. The last voter stays until there is another. Returns null if it is not known
      * yet which members respond.
      */
-    public @Nullable Membership without(Member leaving, Membership now, Member leader, Function<Member, FollowerStatus> seen) {
+    public @Nullable Membership without(
+            Member leaving, Membership now, Member leader, Function<Member, FollowerStatus> seen) {
         if (!now.voters().contains(leaving)) {
             return now.without(leaving);
         }
@@ -120,7 +121,8 @@ public final class VoterPolicy {
     }
 
     /** As {@link #without}, but returns null unless a learner replaces the voter. */
-    public @Nullable Membership replacing(Member voter, Membership now, Member leader, Function<Member, FollowerStatus> seen) {
+    public @Nullable Membership replacing(
+            Member voter, Membership now, Member leader, Function<Member, FollowerStatus> seen) {
         Membership next = without(voter, now, leader, seen);
         return next == null
                         || next.equals(now)

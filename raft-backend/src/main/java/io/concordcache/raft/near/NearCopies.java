@@ -65,7 +65,8 @@ public final class NearCopies implements ChangeListener {
     /** Creates an empty near cache, which must be closed. */
     public NearCopies(NearBounds bounds, NearCachePool pool) {
         this.maxStalenessNanos = bounds.maxStaleness().toNanos();
-        this.copies = new NearCacheMap<>(pool, bounds.maxEntries(), (key, copy) -> HeapEstimator.ofNearCacheEntry(key, copy.entry));
+        this.copies = new NearCacheMap<>(
+                pool, bounds.maxEntries(), (key, copy) -> HeapEstimator.ofNearCacheEntry(key, copy.entry));
     }
 
     // Reads

@@ -97,7 +97,8 @@ public final class NodeRegistry {
             if (running != null) {
                 return;
             }
-            CacheStore store = DetachedContext.call(() -> NodeRegistry.openPrivateStore(settings)); // other users may outlive the first
+            CacheStore store = DetachedContext.call(
+                    () -> NodeRegistry.openPrivateStore(settings)); // other users may outlive the first
             try {
                 running = new Running(store, StoreBean.register(store));
             } catch (RuntimeException e) {

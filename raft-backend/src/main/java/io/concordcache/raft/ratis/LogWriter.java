@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis;
 
-import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.AppendResult;
+import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
@@ -19,7 +19,8 @@ public final class LogWriter {
     /** Decides on the leader whether to admit an entry to the log. Must not block. */
     public interface Admission {
         /** Calls {@code append} with the entry, or fails as {@link GroupCommit.Log} describes. */
-        CompletableFuture<AppendResult> admit(LogEntry entry, Function<LogEntry, CompletableFuture<AppendResult>> append);
+        CompletableFuture<AppendResult> admit(
+                LogEntry entry, Function<LogEntry, CompletableFuture<AppendResult>> append);
     }
 
     private final Admission admission;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis;
 
-import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.AppendResult;
+import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;

@@ -30,8 +30,7 @@ final class WriteBacklog {
     synchronized @Nullable String add(long size) {
         long limit = memory.inFlightLimit() + (size <= SMALL_BYTES ? RESERVE_BYTES : 0);
         if (entries >= MAX_ENTRIES || (bytes + size > limit && entries > 0)) {
-            return "the leader has " + entries + " entries of " + bytes
-                    + " bytes in flight, which is its limit";
+            return "the leader has " + entries + " entries of " + bytes + " bytes in flight, which is its limit";
         }
         entries++;
         bytes += size;

@@ -26,7 +26,12 @@ import org.jspecify.annotations.Nullable;
  * @param lostMajority what happens after a majority of the members have lost their data
  */
 public record ClusterSettings(
-        Member self, List<Member> members, boolean joining, int voters, Duration away, LostMajorityPolicy lostMajority) {
+        Member self,
+        List<Member> members,
+        boolean joining,
+        int voters,
+        Duration away,
+        LostMajorityPolicy lostMajority) {
     /** All members vote. */
     public static final int ALL = 0;
 
@@ -54,8 +59,8 @@ public record ClusterSettings(
                     + members.size() + ": an even number adds no fault tolerance");
         }
         if (lostMajority == LostMajorityPolicy.START_EMPTY && (joining || voters != ALL)) {
-            throw new IllegalArgumentException(
-                    "restarting empty automatically requires a static list of all members:" + " it works neither with join nor with dynamic membership (voters)");
+            throw new IllegalArgumentException("restarting empty automatically requires a static list of all members:"
+                    + " it works neither with join nor with dynamic membership (voters)");
         }
     }
 

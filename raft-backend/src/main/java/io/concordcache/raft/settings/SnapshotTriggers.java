@@ -31,8 +31,8 @@ public record SnapshotTriggers(long entries, long bytes, Duration interval, Set<
 
     public SnapshotTriggers {
         if (entries < 1 || bytes < 1 || interval.toMillis() < 1) {
-            throw new IllegalArgumentException("snapshot triggers must be positive, not " + entries + ", "
-                    + bytes + " and " + interval);
+            throw new IllegalArgumentException(
+                    "snapshot triggers must be positive, not " + entries + ", " + bytes + " and " + interval);
         }
         Set<Trigger> all = EnumSet.noneOf(Trigger.class);
         all.addAll(explicit);

@@ -36,7 +36,8 @@ public final class CacheUses {
     /** Returns the summed statistics per cache. */
     public Map<String, CacheUse> now() {
         Map<String, CacheUse> sums = new TreeMap<>();
-        registrations.forEach(registration -> sums.merge(registration.cache, registration.counts.get(), CacheUse::plus));
+        registrations.forEach(
+                registration -> sums.merge(registration.cache, registration.counts.get(), CacheUse::plus));
         return sums;
     }
 }

@@ -37,8 +37,9 @@ public record Member(String id, String host, int port) {
     public static Member parse(String text) {
         Matcher found = TEXT.matcher(text.strip());
         if (!found.matches()) {
-            throw new IllegalArgumentException("'" + sanitize(text)
-                    + "' is not a valid member address; use host:port or id=host:port, for example cache-1.example:7800");
+            throw new IllegalArgumentException(
+                    "'" + sanitize(text)
+                            + "' is not a valid member address; use host:port or id=host:port, for example cache-1.example:7800");
         }
         String host = found.group("v6") == null ? found.group("host") : found.group("v6");
         int port = Integer.parseInt(found.group("port"));

@@ -18,8 +18,8 @@ public record MemoryLimit(long bytes, int percent) {
 
     public MemoryLimit {
         if (bytes < 0 || percent < 0 || percent > MAX_PERCENT || (bytes > 0 && percent > 0)) {
-            throw new IllegalArgumentException("memory.max must be a size, or 1 to " + MAX_PERCENT + " % of the heap, not "
-                    + bytes + " bytes and " + percent + " %");
+            throw new IllegalArgumentException("memory.max must be a size, or 1 to " + MAX_PERCENT
+                    + " % of the heap, not " + bytes + " bytes and " + percent + " %");
         }
     }
 

@@ -38,8 +38,7 @@ public final class RequestRejectedException extends StoreException {
     /** Returns the exception for a cache that was destroyed or never existed. */
     public static RequestRejectedException noSuchCache(long cacheId) {
         return new RequestRejectedException(
-                Reason.NO_SUCH_CACHE,
-                "the cache " + cacheId + " does not exist; it may have been destroyed");
+                Reason.NO_SUCH_CACHE, "the cache " + cacheId + " does not exist; it may have been destroyed");
     }
 
     public Reason reason() {

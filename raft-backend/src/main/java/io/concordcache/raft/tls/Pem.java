@@ -119,7 +119,8 @@ final class Pem {
     static PrivateKey key(String text, char[] password) throws GeneralSecurityException {
         Block key = keyBlock(text);
         if (key.hasLegacyEncryption()) {
-            throw new GeneralSecurityException("holds a key with OpenSSL's legacy encryption (Proc-Type:" + " 4,ENCRYPTED), which is weak and not supported; convert it: openssl pkcs8 -topk8 -v2"
+            throw new GeneralSecurityException("holds a key with OpenSSL's legacy encryption (Proc-Type:"
+                    + " 4,ENCRYPTED), which is weak and not supported; convert it: openssl pkcs8 -topk8 -v2"
                     + " aes-256-cbc, or without a password: openssl pkcs8 -topk8 -nocrypt");
         }
         byte[] bytes = key.bytes();
@@ -149,8 +150,9 @@ final class Pem {
         fields.content(Der.INTEGER);
         fields.content(Der.OCTETS);
         if (!fields.isNext(EC_CURVE)) {
-            throw new GeneralSecurityException("holds a key that does not name its curve; convert it to PKCS #8: openssl"
-                    + " pkcs8 -topk8 -nocrypt");
+            throw new GeneralSecurityException(
+                    "holds a key that does not name its curve; convert it to PKCS #8: openssl"
+                            + " pkcs8 -topk8 -nocrypt");
         }
         return Der.element(Der.SEQUENCE, EC, fields.content(EC_CURVE));
     }
@@ -164,6 +166,7 @@ final class Pem {
                 // try the next algorithm
             }
         }
-        throw new GeneralSecurityException("holds a corrupt private key, or one whose algorithm is not among " + KEY_KINDS);
+        throw new GeneralSecurityException(
+                "holds a corrupt private key, or one whose algorithm is not among " + KEY_KINDS);
     }
 }

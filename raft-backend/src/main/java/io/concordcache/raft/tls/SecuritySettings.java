@@ -25,7 +25,8 @@ public record SecuritySettings(
 
     public SecuritySettings {
         if (accessFile != null && tls == null) {
-            throw new IllegalArgumentException("access.file needs tls.enabled: without TLS clients cannot authenticate");
+            throw new IllegalArgumentException(
+                    "access.file needs tls.enabled: without TLS clients cannot authenticate");
         }
     }
 

@@ -116,7 +116,8 @@ final class TlsFiles {
             throw bad(
                     file,
                     "has a certificate (" + chain.get(0).getSubjectX500Principal()
-                            + ") that does not match the private key; the node's own certificate must come first, and" + " certificate and key must be replaced together",
+                            + ") that does not match the private key; the node's own certificate must come first, and"
+                            + " certificate and key must be replaced together",
                     null);
         }
         KeyStore own = KeyStore.getInstance("PKCS12");
@@ -139,12 +140,14 @@ final class TlsFiles {
         } catch (CertificateNotYetValidException e) {
             throw bad(
                     file,
-                    "has a certificate that is not valid before " + certificate.getNotBefore().toInstant() + "; check the clock",
+                    "has a certificate that is not valid before "
+                            + certificate.getNotBefore().toInstant() + "; check the clock",
                     e);
         }
     }
 
-    private static boolean keyMatchesCertificate(X509Certificate certificate, PrivateKey key) throws GeneralSecurityException {
+    private static boolean keyMatchesCertificate(X509Certificate certificate, PrivateKey key)
+            throws GeneralSecurityException {
         String kind = certificate.getPublicKey().getAlgorithm();
         if (!kind.equals(key.getAlgorithm())) {
             return false;
@@ -188,7 +191,9 @@ final class TlsFiles {
                     file,
                     store.size() > 0
                             ? "holds keys, but no trusted certificate"
-                            : "holds no certificate that is marked as trusted, which 'openssl pkcs12' does not do;" + " use the PEM file with the certificates instead, or create the store with" + " 'keytool -importcert'",
+                            : "holds no certificate that is marked as trusted, which 'openssl pkcs12' does not do;"
+                                    + " use the PEM file with the certificates instead, or create the store with"
+                                    + " 'keytool -importcert'",
                     null);
         }
         return certificates;

@@ -51,7 +51,8 @@ final class ByteReader implements Varint.Input {
     int readCount() {
         long count = readVarLong();
         if (count < 0 || count > buffer.remaining()) {
-            throw new CorruptDataException("length " + count + " at byte " + buffer.position() + " exceeds the " + buffer.remaining() + " bytes left");
+            throw new CorruptDataException("length " + count + " at byte " + buffer.position() + " exceeds the "
+                    + buffer.remaining() + " bytes left");
         }
         return (int) count;
     }
@@ -75,7 +76,8 @@ final class ByteReader implements Varint.Input {
 
     void expectEnd() {
         if (buffer.hasRemaining()) {
-            throw new CorruptDataException(buffer.remaining() + " unexpected trailing bytes at byte " + buffer.position());
+            throw new CorruptDataException(
+                    buffer.remaining() + " unexpected trailing bytes at byte " + buffer.position());
         }
     }
 

@@ -137,7 +137,8 @@ public final class CommandCodec {
     static LogEntry readRequest(ByteReader in, long leaderMillis) {
         int version = in.readByte();
         if (version != VERSION) {
-            throw new CorruptDataException("unsupported log entry version " + version + "; this release reads " + VERSION);
+            throw new CorruptDataException(
+                    "unsupported log entry version " + version + "; this release reads " + VERSION);
         }
         ClientId client = new ClientId(in.readLong(), in.readLong());
         long sequence = in.readVarLong();

@@ -90,7 +90,17 @@ public sealed interface Response {
                 @Nullable String leader,
                 List<Member> configuredMembers,
                 List<Member> replicas) {
-            this(status, incarnation, callerIncarnation, hasGroup, configurationIndex, members, leader, configuredMembers, replicas, null);
+            this(
+                    status,
+                    incarnation,
+                    callerIncarnation,
+                    hasGroup,
+                    configurationIndex,
+                    members,
+                    leader,
+                    configuredMembers,
+                    replicas,
+                    null);
         }
 
         /** Creates a response for a group without learners. */
@@ -103,7 +113,16 @@ public sealed interface Response {
                 List<Member> members,
                 @Nullable String leader,
                 List<Member> configuredMembers) {
-            this(status, incarnation, callerIncarnation, hasGroup, configurationIndex, members, leader, configuredMembers, List.of());
+            this(
+                    status,
+                    incarnation,
+                    callerIncarnation,
+                    hasGroup,
+                    configurationIndex,
+                    members,
+                    leader,
+                    configuredMembers,
+                    List.of());
         }
 
         /** Returns the voters and the learners. */
@@ -134,7 +153,16 @@ public sealed interface Response {
 
         @Override
         public ProbeResult legacyForm() {
-            return new ProbeResult(status, incarnation, callerIncarnation, hasGroup, configurationIndex, members, leader, configuredMembers, replicas);
+            return new ProbeResult(
+                    status,
+                    incarnation,
+                    callerIncarnation,
+                    hasGroup,
+                    configurationIndex,
+                    members,
+                    leader,
+                    configuredMembers,
+                    replicas);
         }
     }
 
@@ -249,7 +277,8 @@ public sealed interface Response {
      * @param caches the ids of the caches to invalidate entirely
      * @param everything whether the lease is revoked, with all entries cached under it
      */
-    record Invalidate(long lease, long number, List<Slot> keys, List<Long> caches, boolean everything) implements Response {
+    record Invalidate(long lease, long number, List<Slot> keys, List<Long> caches, boolean everything)
+            implements Response {
         public Invalidate {
             keys = List.copyOf(keys);
             caches = List.copyOf(caches);

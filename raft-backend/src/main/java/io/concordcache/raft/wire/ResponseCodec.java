@@ -255,7 +255,8 @@ public final class ResponseCodec {
             case KEPT -> readLeasedEntries(in, Stamp.ZERO);
             case KEPT_WITH_STAMP -> readLeasedEntries(in, in.readLong());
             case GRANTED ->
-                new Response.LeaseGrant(in.readLong(), in.readVarLong(), readOptional(in, ResponseCodec::readInvalidate));
+                new Response.LeaseGrant(
+                        in.readLong(), in.readVarLong(), readOptional(in, ResponseCodec::readInvalidate));
             case DROP -> readInvalidate(in);
             case CACHE_LIST ->
                 new Response.CacheList(
@@ -422,7 +423,8 @@ public final class ResponseCodec {
                 level));
     }
 
-    private static void writeProbeResult(ByteWriter out, Response.ProbeResult here, BiConsumer<ByteWriter, MemberStatus> writer) {
+    private static void writeProbeResult(
+            ByteWriter out, Response.ProbeResult here, BiConsumer<ByteWriter, MemberStatus> writer) {
         writer.accept(out, here.status());
         out.writeLong(here.incarnation());
         out.writeLong(here.callerIncarnation());
@@ -433,7 +435,8 @@ public final class ResponseCodec {
         writeList(out, here.configuredMembers(), FieldCodec::writeMember);
     }
 
-    private static Response.ProbeResult readProbeResult(ByteReader in, ResponseTag tag, Response.@Nullable Details details) {
+    private static Response.ProbeResult readProbeResult(
+            ByteReader in, ResponseTag tag, Response.@Nullable Details details) {
         boolean hasReplicas = tag == ResponseTag.HERE_WITH_REPLICAS;
         if (!hasReplicas && tag != ResponseTag.HERE && tag != ResponseTag.HERE_WITH_CLIENTS) {
             throw new CorruptDataException("member details precede a response of kind " + tag);
@@ -453,7 +456,9 @@ public final class ResponseCodec {
 
     private static void writeStatus(ByteWriter out, MemberStatus status) {
         writeStatus(
-                out, status, status.role() == Role.REPLICA ? Role.FOLLOWER : status.role()); // older releases have no learners
+                out,
+                status,
+                status.role() == Role.REPLICA ? Role.FOLLOWER : status.role()); // older releases have no learners
     }
 
     private static void writeStatus(ByteWriter out, MemberStatus status, Role role) {

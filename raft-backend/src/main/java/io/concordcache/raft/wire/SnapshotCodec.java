@@ -125,8 +125,8 @@ public final class SnapshotCodec {
         try (InputStream in = Files.newInputStream(file)) {
             Origin origin = new Reader(in, size).origin();
             if (!origin.cluster.equals(cluster)) {
-                throw new CorruptDataException(
-                        "it belongs to the cluster '" + Reader.sanitize(origin.cluster) + "', not to '" + cluster + "'");
+                throw new CorruptDataException("it belongs to the cluster '" + Reader.sanitize(origin.cluster)
+                        + "', not to '" + cluster + "'");
             }
             return new Verified(file, size, origin);
         } catch (CorruptDataException e) {

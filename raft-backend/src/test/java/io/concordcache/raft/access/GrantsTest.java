@@ -133,12 +133,16 @@ class GrantsTest {
                 grants("# who may what", "token  job   read,write  orders-*", "", "  sha256 job " + hash(TEXT) + "  ");
         CallerIdentity job = new CallerIdentity(PeerCertificate.NOBODY, Token.of(TEXT));
         assertPasses(grants, job, read(7), append(put(7)), new Request.Caches());
-        assertRefused(
-                grants, job, read(8), Reason.FORBIDDEN, "token job lacks role 'read' on cache 'users'");
+        assertRefused(grants, job, read(8), Reason.FORBIDDEN, "token job lacks role 'read' on cache 'users'");
         CallerIdentity other = new CallerIdentity(PeerCertificate.NOBODY, Token.of(TEXT + "x"));
         assertRefused(grants, other, read(7), Reason.UNAUTHENTICATED, "token is not known");
         assertRefused(
-                grants, new CallerIdentity(PeerCertificate.NOBODY, null), read(7), Reason.UNAUTHENTICATED, "without a certificate or token", "'read'");
+                grants,
+                new CallerIdentity(PeerCertificate.NOBODY, null),
+                read(7),
+                Reason.UNAUTHENTICATED,
+                "without a certificate or token",
+                "'read'");
         assertThat(grants.name(job)).isEqualTo("token job");
         assertThat(grants + " " + job).doesNotContain(hash(TEXT));
     }
@@ -273,7 +277,8 @@ class GrantsTest {
         AccessFileWatcher access = AccessFileWatcher.open(file);
         assertThat(access.reloadIfChanged()).isFalse();
         Files.writeString(file, "certificate a rubbish *");
-        assertThat(List.of(access.reloadIfChanged(), access.reloadIfChanged(), access.reloadIfChanged())).containsOnly(false);
+        assertThat(List.of(access.reloadIfChanged(), access.reloadIfChanged(), access.reloadIfChanged()))
+                .containsOnly(false);
         assertPasses(access.grants(), certified("a"), read(7));
         Files.writeString(file, "certificate a write *\n");
         assertThat(access.reloadIfChanged()).isFalse();

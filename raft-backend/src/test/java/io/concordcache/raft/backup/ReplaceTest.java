@@ -80,7 +80,8 @@ class ReplaceTest {
             assertThat(TextCache.get(store, a.id(), "k" + i, ReadLevel.LINEARIZABLE))
                     .isEqualTo("saved");
         }
-        assertThat(TextCache.get(store, a.id(), "extra", ReadLevel.LINEARIZABLE)).isEqualTo("none");
+        assertThat(TextCache.get(store, a.id(), "extra", ReadLevel.LINEARIZABLE))
+                .isEqualTo("none");
         return a;
     }
 

@@ -2,8 +2,8 @@ package io.concordcache.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;
 import java.io.IOException;
@@ -27,10 +27,12 @@ class ChangeFeedsTest {
         ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
         List<Socket> accepted = new ArrayList<>();
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-                MemberChannels channels = new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none())) {
+                MemberChannels channels =
+                        new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none())) {
             ServerPool servers =
                     new ServerPool(List.of(new Member("m1", "127.0.0.1", silent.getLocalPort())), channels, () -> {});
-            ChangeFeeds feeds = new ChangeFeeds(servers, channels, new RemoteReader(servers, timeout), scheduler, timeout);
+            ChangeFeeds feeds =
+                    new ChangeFeeds(servers, channels, new RemoteReader(servers, timeout), scheduler, timeout);
             ChangeFeeds.Feed feed = feeds.open(1, change -> {}, null);
 
             int streams = 0;

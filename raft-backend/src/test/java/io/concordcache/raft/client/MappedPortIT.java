@@ -12,9 +12,9 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.TextCache;
-import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.Member;
@@ -139,7 +139,8 @@ class MappedPortIT {
                 clients.add(ClientStore.connect(settings(port.address())));
             }
             var writes = clients.stream()
-                    .map(client -> client.submit(new Command.Write(cache, TextCache.bytes("large"), Condition.ANY, put)))
+                    .map(client ->
+                            client.submit(new Command.Write(cache, TextCache.bytes("large"), Condition.ANY, put)))
                     .toList();
             for (var write : writes) {
                 assertThat(write.get().get(0).held()).isTrue();
@@ -255,7 +256,8 @@ class MappedPortIT {
                     await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> {
                         TextCache.put(client, created, "k", "v");
                         return !heard.isEmpty()
-                                && TextCache.get(client, created, "k", LINEARIZABLE).equals("v");
+                                && TextCache.get(client, created, "k", LINEARIZABLE)
+                                        .equals("v");
                     });
                 }
             }

@@ -207,7 +207,8 @@ class GroupCommitTest {
     /** The third write's value includes the effect of the second, so it must not follow the first. */
     @Test
     void aSmallWriteDoesNotOvertakeAChunkedOne() {
-        WritePipeline writes = new WritePipeline(commit(LONG), new SizeLimits(100, 1 << 20, 64 << 10), LONG, new Observers());
+        WritePipeline writes =
+                new WritePipeline(commit(LONG), new SizeLimits(100, 1 << 20, 64 << 10), LONG, new Observers());
         Succession succession = new Succession();
         Mutation large = new Mutation.Put(Bytes.wrap(new byte[100_000]), Expiry.ETERNAL);
         var unused = writes.submit(put(1, Condition.ABSENT), succession);

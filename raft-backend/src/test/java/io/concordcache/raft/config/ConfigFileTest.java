@@ -64,7 +64,9 @@ class ConfigFileTest {
                 arguments("durability: disk\n\tlisten: none", "concord.yaml:2:1: invalid YAML"),
                 arguments("- durability", "concord.yaml:1:1: the file must contain settings"),
                 arguments("durability", "concord.yaml:1:1: the file must contain settings"),
-                arguments("durability: disk\n---\ndurability: fsync", "concord.yaml:2:1: the file has a second YAML document"),
+                arguments(
+                        "durability: disk\n---\ndurability: fsync",
+                        "concord.yaml:2:1: the file has a second YAML document"),
                 arguments(
                         "durability: disk\ndurability: fsync",
                         "concord.yaml:2:1: the key 'durability' also appears on line 1"),

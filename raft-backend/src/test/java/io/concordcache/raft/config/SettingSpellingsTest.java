@@ -104,7 +104,8 @@ class SettingSpellingsTest extends LoaderFixture {
         Files.write(file, "b:1\u00A0\r\n".getBytes(StandardCharsets.UTF_8), StandardOpenOption.APPEND);
         assertThat(MembersFileReader.read(file)).extracting(Member::id).containsExactly("a:1", "b:1");
         Files.write(file, "köln:1".getBytes(WINDOWS), StandardOpenOption.APPEND);
-        assertThatThrownBy(() -> MembersFileReader.read(file)).hasMessageContainingAll("line 4", "save the file as UTF-8");
+        assertThatThrownBy(() -> MembersFileReader.read(file))
+                .hasMessageContainingAll("line 4", "save the file as UTF-8");
     }
 
     @ParameterizedTest

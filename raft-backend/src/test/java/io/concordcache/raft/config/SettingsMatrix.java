@@ -239,8 +239,7 @@ public final class SettingsMatrix {
             if (!isNamed) {
                 return "the error does not name it: " + error;
             }
-            boolean isOfSource =
-                    error.contains("could expose it") || error.contains("a variable cannot name a cache");
+            boolean isOfSource = error.contains("could expose it") || error.contains("a variable cannot name a cache");
             if (isOfSource || !isComplete) {
                 return null;
             }

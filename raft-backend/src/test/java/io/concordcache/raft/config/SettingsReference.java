@@ -138,7 +138,8 @@ final class SettingsReference {
         return out.toString();
     }
 
-    private static void describe(StringBuilder out, String key, Setting<?> setting, String variable, String variableSuffix) {
+    private static void describe(
+            StringBuilder out, String key, Setting<?> setting, String variable, String variableSuffix) {
         out.append("\n### `").append(key).append("`\n\n");
         out.append(setting.description()).append("\n\n");
         String written = setting.shownDefault();

@@ -144,7 +144,8 @@ class CacheMachinePropertiesTest {
     }
 
     @Property(tries = 40)
-    void restoringASnapshotAtAnyIndexGivesTheSameState(@ForAll("logsWithRepeats") List<LogEntry> log) throws IOException {
+    void restoringASnapshotAtAnyIndexGivesTheSameState(@ForAll("logsWithRepeats") List<LogEntry> log)
+            throws IOException {
         CacheMachine whole = new CacheMachine(CommandCodec::decodeCommand);
         List<Applied> applied = log.stream().map(whole::apply).toList();
         byte[] expected = snapshot(whole);

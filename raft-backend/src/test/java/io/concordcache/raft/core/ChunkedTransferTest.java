@@ -35,7 +35,10 @@ class ChunkedTransferTest {
 
     private Command.Write put(String key, String value) {
         return new Command.Write(
-                cache, SingleClientDriver.bytes(key), Condition.ANY, new Mutation.Put(SingleClientDriver.bytes(value), Expiry.ETERNAL));
+                cache,
+                SingleClientDriver.bytes(key),
+                Condition.ANY,
+                new Mutation.Put(SingleClientDriver.bytes(value), Expiry.ETERNAL));
     }
 
     private Command.Part part(long transfer, int index, int count) {
@@ -98,7 +101,10 @@ class ChunkedTransferTest {
             SnapshotCodec.write(view, "c", out);
         }
         CacheMachine resumed = SnapshotCodec.read(file, "c");
-        assertThat(new SingleClientDriver(resumed).apply(part(id, 2, 3)).outcomes().get(0))
+        assertThat(new SingleClientDriver(resumed)
+                        .apply(part(id, 2, 3))
+                        .outcomes()
+                        .get(0))
                 .hasSize(2);
         assertThat(resumed.state().size(cache)).isEqualTo(2);
     }
@@ -150,7 +156,10 @@ class ChunkedTransferTest {
         assertThat(client.machine.state().completedBy(new Command.Part(id, 1, 2, Bytes.wrap(changed))))
                 .isNotEqualTo(whole);
         client.apply(part(id, 1, 2));
-        assertThat(client.machine.state().get(cache, SingleClientDriver.bytes("b")).value())
+        assertThat(client.machine
+                        .state()
+                        .get(cache, SingleClientDriver.bytes("b"))
+                        .value())
                 .isEqualTo(SingleClientDriver.bytes("2"));
     }
 }

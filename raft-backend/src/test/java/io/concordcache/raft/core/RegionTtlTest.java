@@ -40,7 +40,8 @@ class RegionTtlTest {
         assertThat(ttlOfLoad(client, region, "raised")).isEqualTo(5_000);
         client.one(new Command.Clear(region));
         assertThat(ttlOfLoad(client, region, "cleared")).isEqualTo(5_000);
-        assertThat(ttlOfLoad(new SingleClientDriver(GuardedLoadTest.copy(client.machine, directory)), region, "restored"))
+        assertThat(ttlOfLoad(
+                        new SingleClientDriver(GuardedLoadTest.copy(client.machine, directory)), region, "restored"))
                 .isEqualTo(5_000);
     }
 

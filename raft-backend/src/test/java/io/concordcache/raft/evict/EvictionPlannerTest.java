@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 class EvictionPlannerTest {
     private final CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
     private final Set<String> causes = new LinkedHashSet<>();
-    private EvictionPlanner evictions = new EvictionPlanner(() -> {}, (of, bound, entries) -> causes.add(of.name() + " " + bound));
+    private EvictionPlanner evictions =
+            new EvictionPlanner(() -> {}, (of, bound, entries) -> causes.add(of.name() + " " + bound));
     private final ClientId client = ClientId.of(
             machine.apply(LogEntry.registration(1_000)).outcomes().get(0).get(0).afterVersion());
     private long sequence;

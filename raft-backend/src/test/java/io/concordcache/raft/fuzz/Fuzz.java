@@ -199,7 +199,8 @@ public final class Fuzz<T> {
         String shown = String.valueOf(cause);
         failures.putIfAbsent(
                 cause instanceof AssertionError ? cause.getMessage() + cause.getCause() : kind,
-                what + ": " + shown.substring(0, Math.min(shown.length(), SHOWN_BYTES)) + " for input " + number + " of "
+                what + ": " + shown.substring(0, Math.min(shown.length(), SHOWN_BYTES)) + " for input " + number
+                        + " of "
                         + input.length + " bytes "
                         + HexFormat.of().formatHex(input, 0, Math.min(input.length, SHOWN_BYTES)) + at);
     }

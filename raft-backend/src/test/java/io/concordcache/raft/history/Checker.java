@@ -38,7 +38,9 @@ public final class Checker {
     }
 
     private static Verdict checkKey(String key, List<Op> ops, Rules rules) {
-        return ZoneChecker.canCheck(ops, rules) ? ZoneChecker.check(key, ops) : LinearizabilitySearch.check(key, ops, rules);
+        return ZoneChecker.canCheck(ops, rules)
+                ? ZoneChecker.check(key, ops)
+                : LinearizabilitySearch.check(key, ops, rules);
     }
 
     private static List<Op> linearizable(List<Op> ops) {

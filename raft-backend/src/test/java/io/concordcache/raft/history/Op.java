@@ -76,7 +76,8 @@ public record Op(
             throw new IllegalArgumentException("ended before it began: " + key + " " + began + " " + ended);
         }
         if ((outcome == Outcome.UNKNOWN) != (ended == NEVER)) {
-            throw new IllegalArgumentException("an operation has an end time if and only if its outcome is known: " + key + " " + began);
+            throw new IllegalArgumentException(
+                    "an operation has an end time if and only if its outcome is known: " + key + " " + began);
         }
         if (outcome == Outcome.FAILED && (kind == Kind.GET || kind == Kind.PUT || kind == Kind.CLEAR)) {
             throw new IllegalArgumentException("an unconditional operation cannot fail: " + kind + " of " + key);

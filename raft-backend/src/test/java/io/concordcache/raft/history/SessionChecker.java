@@ -50,7 +50,8 @@ final class SessionChecker {
                 boolean written = writers.getOrDefault(new Stored(op.key(), op.found()), List.of()).stream()
                         .anyMatch(write -> isSame(write.version(), op.version()) && !op.isBefore(write));
                 if (!written) {
-                    return Verdict.violation("key " + op.key() + ": a value that was never written was returned by\n  " + op);
+                    return Verdict.violation(
+                            "key " + op.key() + ": a value that was never written was returned by\n  " + op);
                 }
             }
         }

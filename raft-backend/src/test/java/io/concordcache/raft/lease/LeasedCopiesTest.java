@@ -121,7 +121,8 @@ class LeasedCopiesTest {
         assertThat(read(KEY, LEASE + 1)).isNull();
         load(KEY, "b");
         assertThat(read(KEY, LEASE + 1)).isEqualTo("b");
-        assertThat(leased.nextLeaseRequest(10 * LEASE)).isEqualTo(new LeasedCopies.LeaseRequest(SubLeases.NONE, 10 * LEASE));
+        assertThat(leased.nextLeaseRequest(10 * LEASE))
+                .isEqualTo(new LeasedCopies.LeaseRequest(SubLeases.NONE, 10 * LEASE));
     }
 
     @Test

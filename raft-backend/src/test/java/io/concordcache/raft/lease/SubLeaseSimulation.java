@@ -119,7 +119,8 @@ class SubLeaseSimulation extends LeaseSimulation {
 
     /** Returns whether a client may cache the result of a read. */
     boolean keep(Server server, long lease, int key, int applied, long expiresAtMillis) {
-        return server.subLeases.tryRegister(lease, new Slot(CACHE, KEY[key]), applied, expiresAtMillis, server.member.clock());
+        return server.subLeases.tryRegister(
+                lease, new Slot(CACHE, KEY[key]), applied, expiresAtMillis, server.member.clock());
     }
 
     /** Returns the near-cache entry that serves a read started at this time, or null. */

@@ -56,7 +56,8 @@ class SubLeasesTest {
                 new IndexBudget(HeapLayout.COMPRESSED, () -> 100_000, counted::addAndGet));
         long greedy = bounded.renew("greedy", SubLeases.NONE, 0).lease();
         long modest = bounded.renew("modest", SubLeases.NONE, 0).lease();
-        assertThat(bounded.tryRegister(modest, new Slot(CACHE, key(0)), 0, 1, 0)).isTrue();
+        assertThat(bounded.tryRegister(modest, new Slot(CACHE, key(0)), 0, 1, 0))
+                .isTrue();
         for (int key = 0; key < 1_000; key++) {
             var unused = bounded.tryRegister(greedy, new Slot(CACHE, key(key)), 0, Expiry.NEVER, 0);
         }

@@ -18,10 +18,10 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.log.LogLines;
-import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.settings.RecordCopier;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
@@ -32,9 +32,9 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.Traces;
-import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.Secret;
 import io.concordcache.raft.tls.SecuritySettings;
+import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
@@ -82,7 +82,8 @@ class AccessIT {
         grant("certificate reader read orders*");
         cluster = LocalCluster.secured(
                 AUTHORITY,
-                security -> security.withAccess(shared.resolve("access")).with(new SecuritySettings.Limits(1000, 1000, 3)));
+                security ->
+                        security.withAccess(shared.resolve("access")).with(new SecuritySettings.Limits(1000, 1000, 3)));
         members = cluster.members();
         admin = ClientStore.connect(client("boss"));
         orders = create(admin, "orders").afterVersion();
@@ -195,7 +196,8 @@ class AccessIT {
                 .findFirst()
                 .orElseThrow();
         try (Tls tls = Tls.open(client("writer").tls());
-                MemberChannels channels = new MemberChannels("concord", LinkCompression.OFF, tls, null, Traces.none())) {
+                MemberChannels channels =
+                        new MemberChannels("concord", LinkCompression.OFF, tls, null, Traces.none())) {
             Request allowed = new Request.Forward(LogEntry.registration(0));
             Request forbidden = new Request.Forward(new LogEntry(0, ClientId.of(9), 1, 0, List.of(put(users, "x"))));
 

@@ -108,7 +108,8 @@ class BackupIT {
         try (LocalCluster cluster = LocalCluster.start(3);
                 ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
             long cache = fill(cluster.follower());
-            var unused = client.execute(put(cache, TextCache.bytes("short"), TextCache.bytes("v"), Expiry.after(3_600_000)));
+            var unused =
+                    client.execute(put(cache, TextCache.bytes("short"), TextCache.bytes("v"), Expiry.after(3_600_000)));
             unused = client.execute(put(cache, TextCache.bytes("gone"), TextCache.bytes("v"), Expiry.after(1)));
             AtomicBoolean end = new AtomicBoolean();
             Thread transfers = transfers(client, cache, end);

@@ -8,11 +8,11 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.settings.RecordCopier;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -56,7 +56,8 @@ class BadEntriesIT {
                     .satisfies(e -> assertThat(((RequestRejectedException) e).reason())
                             .isEqualTo(RequestRejectedException.Reason.BATCH_TOO_LARGE));
             assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(5));
-            assertThat(TextCache.get(client, cache, "k", ReadLevel.LINEARIZABLE)).isEqualTo("v");
+            assertThat(TextCache.get(client, cache, "k", ReadLevel.LINEARIZABLE))
+                    .isEqualTo("v");
             TextCache.put(client, cache, "k", "w".repeat(40 * KIB));
             assertThat(cluster.leader()).isEqualTo(leader);
             assertThat(client.admin().status().term()).isEqualTo(term);
@@ -65,7 +66,8 @@ class BadEntriesIT {
 
     /** A client that uses the wire protocol directly. */
     private static final class RawClient implements AutoCloseable {
-        private final MemberChannels channels = new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none());
+        private final MemberChannels channels =
+                new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none());
         private final Member leader;
         private final ClientId client;
         private long sequence;

@@ -215,7 +215,8 @@ class BadInputIT extends BadInputFixture {
         for (String id : List.of("m1", "m2")) {
             try (RawPeer peer = RawPeer.greeted(securedMember, issuedTo("m2", "127.0.0.2"))) {
                 RawPeer.Frame answer = peer.frame(
-                                Link.Kind.APPEND_ENTRIES, ForgedRequests.append("concord", id, securedMember, 1_000_000))
+                                Link.Kind.APPEND_ENTRIES,
+                                ForgedRequests.append("concord", id, securedMember, 1_000_000))
                         .read();
                 assertThat(answer.kind()).isEqualTo(Link.Kind.FAILURE);
                 assertThat(answer.text()).contains("FORBIDDEN", "is not for the member " + id);
@@ -227,7 +228,8 @@ class BadInputIT extends BadInputFixture {
     @DisplayName("9: votes, appends and leases from the certificate of a client")
     void memberRequestsFromAClient() throws Exception {
         TlsSettings app = issuedTo("app");
-        assertThat(ForgedRequests.vote(app, "m1", securedMember, 1_000_000).toString()).contains("FORBIDDEN");
+        assertThat(ForgedRequests.vote(app, "m1", securedMember, 1_000_000).toString())
+                .contains("FORBIDDEN");
         try (RawPeer peer = RawPeer.greeted(securedMember, app)) {
             RawPeer.Frame answer = peer.frame(
                             Link.Kind.APPEND_ENTRIES, ForgedRequests.append("concord", "m1", securedMember, 1_000_000))

@@ -233,7 +233,8 @@ class BadSnapshotsIT extends FilesFixture {
                     .file();
             Files.write(newest.resolveSibling(newest.getFileName() + ".md5"), new byte[0]);
             MemberStore again = cluster.startMember(cluster.members().get(2));
-            assertThat(TextCache.get(again, cache, "k0", ReadLevel.LINEARIZABLE)).isEqualTo("v0");
+            assertThat(TextCache.get(again, cache, "k0", ReadLevel.LINEARIZABLE))
+                    .isEqualTo("v0");
         }
     }
 }

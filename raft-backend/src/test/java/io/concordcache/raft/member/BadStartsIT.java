@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.cluster.Disks;
-import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.settings.RecordCopier;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.Traces;
@@ -131,7 +131,8 @@ class BadStartsIT extends FilesFixture {
                 MemberSettings.member(Durability.DISK, directory(), new ClusterSettings(self, members, false))));
         try (MemberChannels channels = new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none())) {
             Request asked = new Request.Probe(new Request.PeerIdentity(ended, 1, List.of(ended, self)));
-            assertThat(channels.callWhenConnected(self, asked, PATIENCE).get()).isInstanceOf(Response.ProbeResult.class);
+            assertThat(channels.callWhenConnected(self, asked, PATIENCE).get())
+                    .isInstanceOf(Response.ProbeResult.class);
         }
         assertThat(start)
                 .failsWithin(PATIENCE)

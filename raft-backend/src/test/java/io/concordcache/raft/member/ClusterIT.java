@@ -13,8 +13,8 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
-import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.Member;
@@ -246,7 +246,8 @@ class ClusterIT {
             await().atMost(60, TimeUnit.SECONDS).until(() -> follower.nowMillis() >= last + 500);
             follower.stateMachine().notifyLeaderChanged(follower.current().memberId(), RaftPeerId.valueOf("m1"));
             assertThat(follower.nowMillis()).isLessThan(last + 500);
-            assertThat(follower.components().consistency.mayBeExpired(last + 400)).isTrue();
+            assertThat(follower.components().consistency.mayBeExpired(last + 400))
+                    .isTrue();
             follower.components().consistency.advanceTime();
             assertThat(follower.nowMillis()).isGreaterThanOrEqualTo(last + 500);
         }

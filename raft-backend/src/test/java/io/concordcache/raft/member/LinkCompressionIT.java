@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.cluster.Jvm;
 import io.concordcache.raft.marshal.compress.Compression;
-import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import java.io.BufferedReader;

@@ -33,7 +33,12 @@ class LostMajorityIT {
     private static MemberSettings startingEmpty(MemberSettings settings) {
         ClusterSettings of = settings.cluster();
         return settings.with(new ClusterSettings(
-                of.self(), of.members(), false, ClusterSettings.ALL, Duration.ofSeconds(2), LostMajorityPolicy.START_EMPTY));
+                of.self(),
+                of.members(),
+                false,
+                ClusterSettings.ALL,
+                Duration.ofSeconds(2),
+                LostMajorityPolicy.START_EMPTY));
     }
 
     private static CompletableFuture<MemberStore> begin(LocalCluster cluster, int number) {

@@ -15,9 +15,9 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StartException;
@@ -134,7 +134,8 @@ class MemberStoreIT extends FilesFixture {
             deep.join();
             assertThat(failure.get()).isNull();
             TextCache.put(store, cache, "after", "v");
-            assertThat(TextCache.get(store, cache, "after", ReadLevel.LINEARIZABLE)).isEqualTo("v");
+            assertThat(TextCache.get(store, cache, "after", ReadLevel.LINEARIZABLE))
+                    .isEqualTo("v");
         }
     }
 
@@ -194,8 +195,8 @@ class MemberStoreIT extends FilesFixture {
 
     @Test
     void snapshotsAreTakenByBytes() {
-        try (MemberStore store =
-                MemberStore.start(RecordCopier.with(snapshotsEach(disk(), 1L << 40), Map.of("snapshots.bytes", 1L << 20)))) {
+        try (MemberStore store = MemberStore.start(
+                RecordCopier.with(snapshotsEach(disk(), 1L << 40), Map.of("snapshots.bytes", 1L << 20)))) {
             long cacheId = create(store);
             store.execute(put(cacheId, "large", Bytes.wrap(new byte[1 << 20])));
             Awaitility.await().until(() -> files(directory(), "snapshot.").size() == 1);
@@ -204,8 +205,8 @@ class MemberStoreIT extends FilesFixture {
 
     @Test
     void snapshotsAreTakenByTimeWithoutTraffic() {
-        try (MemberStore store = MemberStore.start(
-                RecordCopier.with(snapshotsEach(disk(), 1L << 40), Map.of("snapshots.interval", Duration.ofMillis(200))))) {
+        try (MemberStore store = MemberStore.start(RecordCopier.with(
+                snapshotsEach(disk(), 1L << 40), Map.of("snapshots.interval", Duration.ofMillis(200))))) {
             fill(store, 3);
             Awaitility.await().until(() -> !files(directory(), "snapshot.").isEmpty());
         }
@@ -316,7 +317,9 @@ class MemberStoreIT extends FilesFixture {
             Awaitility.await().until(() -> store.size(cacheId) <= 100);
             assertThat(store.components().commit.metrics().commands()).isEqualTo(1 + 1000);
             assertThat(store.metrics().commit().commands())
-                    .isEqualTo(1 + 1000 + store.components().backgroundCommit.metrics().commands());
+                    .isEqualTo(1
+                            + 1000
+                            + store.components().backgroundCommit.metrics().commands());
         }
     }
 

@@ -14,10 +14,10 @@ import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Slot;
-import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.MemoryLimit;
@@ -182,8 +182,11 @@ class MemoryBudgetIT {
             client.admin().transferLeadership("m1");
             for (String id : List.of("m1", "m2")) {
                 await().atMost(PATIENCE)
-                        .until(() ->
-                                cluster.store(id).components().dataLimit().member().equals("m3"));
+                        .until(() -> cluster.store(id)
+                                .components()
+                                .dataLimit()
+                                .member()
+                                .equals("m3"));
             }
             evictsThenRefusesThenRecovers(client, cluster.store("m1"));
             evictsThenRefusesThenRecovers(cluster.store("m2"), cluster.store("m1"));

@@ -11,8 +11,8 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Health;
@@ -57,8 +57,8 @@ class OutageIT {
     @Test
     @Tag("slow")
     void callsFailFastWhileTheQuorumIsLost() throws Exception {
-        try (LocalCluster cluster =
-                        LocalCluster.start(3, settings -> RecordCopier.with(settings, Map.of("operationTimeout", TIMEOUT)));
+        try (LocalCluster cluster = LocalCluster.start(
+                        3, settings -> RecordCopier.with(settings, Map.of("operationTimeout", TIMEOUT)));
                 ClientStore client = client("concord", cluster.members(), TIMEOUT, false)) {
             MemberStore member = cluster.store("m1");
             long cache = client.execute(new Command.CreateCache(CacheDefinition.named("orders")))

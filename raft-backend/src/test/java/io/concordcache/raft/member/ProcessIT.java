@@ -61,8 +61,10 @@ class ProcessIT {
     /** Starts a memory store, prints its directory, and waits to be killed. */
     static final class Waiter {
         public static void main(String[] args) throws IOException {
-            System.out.println(
-                    MemberStore.start(MemberSettings.memory()).components().directory.path());
+            System.out.println(MemberStore.start(MemberSettings.memory())
+                    .components()
+                    .directory
+                    .path());
             var unused = System.in.read();
         }
     }

@@ -7,8 +7,8 @@ import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.ratis.link.Link;
-import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
@@ -55,8 +55,8 @@ class ReplyBuffersIT {
         SizeLimits limits = new SizeLimits(1 << 10, 2 * MB, 3 * MB, MemoryLimit.ofBytes(32 * MB));
         cluster = LocalCluster.start(1, settings -> RecordCopier.with(settings, Map.of("limits", limits)));
         member = cluster.store("m1");
-        client = ClientStore.connect(
-                RecordCopier.with(ClientSettings.of("concord", cluster.members()), Map.of("operationTimeout", PATIENCE)));
+        client = ClientStore.connect(RecordCopier.with(
+                ClientSettings.of("concord", cluster.members()), Map.of("operationTimeout", PATIENCE)));
         cache = TextCache.create(member);
     }
 

@@ -112,8 +112,8 @@ final class SmallHeapMember {
         before.getServer().get().getDivision(RatisMember.groupId("concord")).close();
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
-                .until(() ->
-                        store.stateMachine() != before && store.components().replica.unreadable() == null);
+                .until(() -> store.stateMachine() != before
+                        && store.components().replica.unreadable() == null);
         System.out.println("restarted");
     }
 }

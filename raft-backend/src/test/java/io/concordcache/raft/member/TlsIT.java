@@ -17,17 +17,17 @@ import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.ratis.link.Link;
 import io.concordcache.raft.ratis.link.RawPeer;
-import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StartException;
-import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.SecuritySettings;
+import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
@@ -83,7 +83,8 @@ class TlsIT {
     }
 
     private static ClientSettings client(List<Member> servers) {
-        return RecordCopier.with(ClientSettings.of("concord", servers), Map.of("operationTimeout", Duration.ofSeconds(20)));
+        return RecordCopier.with(
+                ClientSettings.of("concord", servers), Map.of("operationTimeout", Duration.ofSeconds(20)));
     }
 
     private TlsSettings issuedTo(String subject, String... hosts) throws IOException {
@@ -208,9 +209,11 @@ class TlsIT {
         Member here = members.get(0);
         Member before = new Member("m0", here.host(), here.port());
         TlsSettings other = issuedTo("m2", "127.0.0.2");
-        assertThat(ForgedRequests.vote(other, "m2", before, 0).toString()).contains("this address belongs to member m1, not m0");
+        assertThat(ForgedRequests.vote(other, "m2", before, 0).toString())
+                .contains("this address belongs to member m1, not m0");
         try (RawPeer peer = RawPeer.greeted(here, other)) {
-            RawPeer.Frame refused = peer.frame(Link.Kind.APPEND_ENTRIES, ForgedRequests.append("concord", "m2", before, 0))
+            RawPeer.Frame refused = peer.frame(
+                            Link.Kind.APPEND_ENTRIES, ForgedRequests.append("concord", "m2", before, 0))
                     .read();
             assertThat(refused.kind()).isEqualTo(Link.Kind.FAILURE);
             assertThat(refused.text()).contains("this address belongs to member m1, not m0");
@@ -275,7 +278,8 @@ class TlsIT {
             try (LogLines lines = new LogLines(Tls.class.getName())) {
                 Files.writeString(files.resolve("key.pem"), "broken");
                 await().atMost(20, TimeUnit.SECONDS)
-                        .until(() -> lines.all().stream().anyMatch(line -> line.contains("cannot load the changed files")));
+                        .until(() ->
+                                lines.all().stream().anyMatch(line -> line.contains("cannot load the changed files")));
             }
             ClientStore.connect(client).close();
 

@@ -36,7 +36,8 @@ class BootstrapPolicyTest {
         assertThat(bootstrap.membership().voters()).containsExactly(A1, B1, C1);
         assertThat(bootstrap.clusterId().isKnown()).isTrue();
         assertThat(bootstrap.directories())
-                .isEqualTo(Map.of(B1.id(), ProbeResponseBuilder.directoryOf(B1), C1.id(), ProbeResponseBuilder.directoryOf(C1)));
+                .isEqualTo(Map.of(
+                        B1.id(), ProbeResponseBuilder.directoryOf(B1), C1.id(), ProbeResponseBuilder.directoryOf(C1)));
         assertThat(policy(B1, LostMajorityPolicy.WAIT).initiate(THREE, peers(answer(B1), answer(A1), answer(C1)), 0))
                 .isNull();
     }
@@ -57,7 +58,8 @@ class BootstrapPolicyTest {
     @Test
     void aMajorityBootstrapsByChoiceAfterAWhile() {
         ProbeResults two = peers(answer(A1), answer(B1));
-        assertThat(policy(A1, LostMajorityPolicy.WAIT).initiate(THREE, two, 9 * SECOND)).isNull();
+        assertThat(policy(A1, LostMajorityPolicy.WAIT).initiate(THREE, two, 9 * SECOND))
+                .isNull();
 
         BootstrapPolicy policy = policy(A1, LostMajorityPolicy.START_EMPTY);
         assertThat(policy.initiate(THREE, two, 0)).isNull();

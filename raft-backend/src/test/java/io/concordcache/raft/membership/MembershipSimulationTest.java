@@ -46,7 +46,8 @@ class MembershipSimulationTest {
         LongAdder unannounced = new LongAdder();
         LongAdder bootstrappedAgain = new LongAdder();
         LongStream.range(FIRST, FIRST + SEEDS).parallel().forEach(seed -> {
-            MembershipSimulation simulation = new MembershipSimulation(seed, new SimulatedPolicies(), BrokenPromise.NONE, null);
+            MembershipSimulation simulation =
+                    new MembershipSimulation(seed, new SimulatedPolicies(), BrokenPromise.NONE, null);
             Violation violation = run(simulation);
             if (violation != null && violation.kind == Kind.UNANNOUNCED_CLUSTER) {
                 unannounced.increment();
@@ -91,7 +92,11 @@ class MembershipSimulationTest {
                 Arguments.of("a member forgets its cluster", Kind.FORGOT_CLUSTER, new SimulatedPolicies() {
                     @Override
                     Decision decide(
-                            MemberPolicy policy, MemberContext context, ProbeResults peers, boolean hasGroup, long now) {
+                            MemberPolicy policy,
+                            MemberContext context,
+                            ProbeResults peers,
+                            boolean hasGroup,
+                            long now) {
                         Decision decision = super.decide(policy, context, peers, hasGroup, now);
                         return decision instanceof Decision.Retire retire
                                 ? new Decision.Retire(retire.why(), retire.next(), retire.position(), null)

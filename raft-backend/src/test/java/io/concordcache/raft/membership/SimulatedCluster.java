@@ -165,7 +165,8 @@ final class SimulatedCluster {
     private void monitor(SimulatedMember member) {
         SimulatedDirectory directory = member.directory;
         ProbeResult own = network.own(member);
-        ProbeResults peers = member.policy.needsProbes(own) ? network.probe(member, true) : new ProbeResults(own, Map.of());
+        ProbeResults peers =
+                member.policy.needsProbes(own) ? network.probe(member, true) : new ProbeResults(own, Map.of());
         Decision decision = network.rules.decide(member.policy, member.context, peers, directory.hasGroup, network.now);
         if (member.applied != null) {
             directory.retired = null;

@@ -148,8 +148,9 @@ class VoterPolicyTest {
                 now = next;
                 assertThat(++changes).as("seed %d", seed).isLessThan(20);
             }
-            long answering =
-                    now.all().stream().filter(member -> seen(member).isResponsive()).count();
+            long answering = now.all().stream()
+                    .filter(member -> seen(member).isResponsive())
+                    .count();
             long voting = now.voters().stream()
                     .filter(member -> seen(member).isResponsive())
                     .count();

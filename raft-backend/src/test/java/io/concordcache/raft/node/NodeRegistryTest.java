@@ -80,10 +80,12 @@ class NodeRegistryTest {
     void anOwnerGetsAPrivateStore() {
         ClassLoader loader = new ClassLoader() {};
         try (NodeRegistry.Node ofAll = open();
-                NodeRegistry.Node own = NodeRegistry.open(LOCAL, NodeRegistry.ownerOf(loader), settings(LOCAL.toString()));
-                NodeRegistry.Node same = NodeRegistry.open(LOCAL, NodeRegistry.ownerOf(loader), settings(LOCAL.toString()));
-                NodeRegistry.Node another =
-                        NodeRegistry.open(LOCAL, NodeRegistry.ownerOf(new ClassLoader() {}), settings(LOCAL.toString()))) {
+                NodeRegistry.Node own =
+                        NodeRegistry.open(LOCAL, NodeRegistry.ownerOf(loader), settings(LOCAL.toString()));
+                NodeRegistry.Node same =
+                        NodeRegistry.open(LOCAL, NodeRegistry.ownerOf(loader), settings(LOCAL.toString()));
+                NodeRegistry.Node another = NodeRegistry.open(
+                        LOCAL, NodeRegistry.ownerOf(new ClassLoader() {}), settings(LOCAL.toString()))) {
             assertThat(own.store())
                     .isSameAs(same.store())
                     .isNotSameAs(ofAll.store())
@@ -186,7 +188,8 @@ class NodeRegistryTest {
     void aStoreThatDidNotStartLeavesNothingBehind(@TempDir Path temporary) throws IOException {
         Path directory = Files.createFile(temporary.resolve("data"));
         URI uri = URI.create("concord:local?durability=disk&directory=" + directory);
-        assertThatThrownBy(() -> NodeRegistry.open(uri, settings(uri.toString()))).isInstanceOf(StartException.class);
+        assertThatThrownBy(() -> NodeRegistry.open(uri, settings(uri.toString())))
+                .isInstanceOf(StartException.class);
         Files.delete(directory);
         try (NodeRegistry.Node node = NodeRegistry.open(uri, settings(uri.toString()))) {
             assertThat(node.store().cache("none")).isNull();

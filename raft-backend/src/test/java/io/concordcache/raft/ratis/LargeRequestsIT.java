@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.LeaderClock;
-import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
@@ -15,10 +15,10 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.TextCache;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
-import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.ReadLevel;
@@ -49,7 +49,8 @@ class LargeRequestsIT {
 
     /** A busy machine may take longer than usual for 70 MB. */
     private static ClientSettings patient(List<Member> members) {
-        return RecordCopier.with(ClientSettings.of("concord", members), Map.of("operationTimeout", Duration.ofSeconds(30)));
+        return RecordCopier.with(
+                ClientSettings.of("concord", members), Map.of("operationTimeout", Duration.ofSeconds(30)));
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.concordcache.raft.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.AppendResult;
+import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;

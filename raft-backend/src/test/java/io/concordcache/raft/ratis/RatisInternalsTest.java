@@ -1,6 +1,5 @@
 package io.concordcache.raft.ratis;
 
-import java.util.concurrent.ExecutorService;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -39,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
 import java.util.logging.Logger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -109,9 +109,13 @@ class RatisInternalsTest {
     @Test
     void theInternalsThatAreNotResolvedAtStartupExist() throws Exception {
         String impl = "org.apache.ratis.server.impl.";
-        assertThat(Class.forName(impl + "FollowerInfoImpl").getDeclaredMethod("catchUp").getReturnType())
+        assertThat(Class.forName(impl + "FollowerInfoImpl")
+                        .getDeclaredMethod("catchUp")
+                        .getReturnType())
                 .isEqualTo(void.class);
-        assertThat(Class.forName(impl + "RaftServerImpl").getDeclaredField("serverExecutor").getType())
+        assertThat(Class.forName(impl + "RaftServerImpl")
+                        .getDeclaredField("serverExecutor")
+                        .getType())
                 .isEqualTo(ExecutorService.class);
     }
 

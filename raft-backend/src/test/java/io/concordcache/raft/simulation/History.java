@@ -63,7 +63,9 @@ final class History {
             require(!unknown.contains(entry.client()), "applied for a forgotten client: " + entry);
         } else if (applied.result() == Applied.Result.REPEATED) {
             Applied before = firstOf.get(new Request(entry.client(), entry.sequence()));
-            require(before != null && before.outcomes().equals(applied.outcomes()), "different response to the retry of " + entry);
+            require(
+                    before != null && before.outcomes().equals(applied.outcomes()),
+                    "different response to the retry of " + entry);
         }
         applied.changes().forEach(change -> changed(index, change));
     }

@@ -133,7 +133,11 @@ class SimulationTest {
 
     @Test
     void noticesASnapshotWithoutTheClock() {
-        isNoticed(seed -> restoring(seed, false, true), "replicas disagree", "different state", "served after its removal");
+        isNoticed(
+                seed -> restoring(seed, false, true),
+                "replicas disagree",
+                "different state",
+                "served after its removal");
     }
 
     private Simulation restoring(long seed, boolean clock, boolean clients) {
@@ -168,7 +172,8 @@ class SimulationTest {
         history.changed(0, new Change(Change.Kind.CREATED, 1, Bytes.EMPTY, null, entry, 7));
         history.read(1, 1, Bytes.EMPTY, entry);
         history.changed(1, new Change(Change.Kind.EXPIRED, 1, Bytes.EMPTY, entry, null, 20));
-        assertThatThrownBy(() -> history.read(2, 1, Bytes.EMPTY, entry)).hasMessageContaining("served after its removal");
+        assertThatThrownBy(() -> history.read(2, 1, Bytes.EMPTY, entry))
+                .hasMessageContaining("served after its removal");
         Entry longer = Entry.of(Bytes.EMPTY, 7, Expiry.NEVER);
         assertThatThrownBy(() -> history.changed(2, new Change(Change.Kind.TOUCHED, 1, Bytes.EMPTY, null, longer, 21)))
                 .hasMessageContaining("entry resurrected");

@@ -137,8 +137,7 @@ class TlsFileFormatsTest {
         refused(
                 with(
                         own,
-                        TestCa.pem(
-                                "EC PRIVATE KEY", Der.element(Der.SEQUENCE, one, Der.element(Der.OCTETS, padded)))),
+                        TestCa.pem("EC PRIVATE KEY", Der.element(Der.SEQUENCE, one, Der.element(Der.OCTETS, padded)))),
                 "key.pem holds a key that does not name its curve",
                 "openssl pkcs8");
     }
@@ -258,7 +257,10 @@ class TlsFileFormatsTest {
         TestCa.Issued own = authority.issue("a", "a.example");
         refused(with(own, TestCa.pem("OPENSSH PRIVATE KEY", new byte[9])), "'OPENSSH PRIVATE KEY'", "PKCS #8");
         String whole = TestCa.pem("PRIVATE KEY", own.key().getEncoded());
-        refused(with(own, whole.substring(0, whole.length() - 10)), "key.pem is not valid PEM", "is the file truncated?");
+        refused(
+                with(own, whole.substring(0, whole.length() - 10)),
+                "key.pem is not valid PEM",
+                "is the file truncated?");
         refused(with(own, "nothing"), "key.pem is not valid PEM: it has no -----BEGIN line");
         refused(with(own, TestCa.pem("RSA PRIVATE KEY", new byte[] {48, 3, 2, 1, 9})), "corrupt private key");
         refused(

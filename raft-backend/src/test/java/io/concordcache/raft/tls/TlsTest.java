@@ -122,23 +122,31 @@ class TlsTest {
 
     @Test
     void aPeerIsTheMemberWhoseHostOrIdItsCertificateNames() {
-        assertThat(peer("a.example").identifies(Member.parse("m1=a.example:7800"))).isTrue();
-        assertThat(peer("A.Example").identifies(Member.parse("m1=a.example:7800"))).isTrue();
+        assertThat(peer("a.example").identifies(Member.parse("m1=a.example:7800")))
+                .isTrue();
+        assertThat(peer("A.Example").identifies(Member.parse("m1=a.example:7800")))
+                .isTrue();
         assertThat(peer("m1").identifies(Member.parse("m1=a.example:7800"))).isTrue();
-        assertThat(peer("10.0.0.1").identifies(Member.parse("m1=10.0.0.1:7800"))).isTrue();
-        assertThat(peer("0:0:0:0:0:0:0:1").identifies(Member.parse("m1=[::1]:7800"))).isTrue();
+        assertThat(peer("10.0.0.1").identifies(Member.parse("m1=10.0.0.1:7800")))
+                .isTrue();
+        assertThat(peer("0:0:0:0:0:0:0:1").identifies(Member.parse("m1=[::1]:7800")))
+                .isTrue();
         assertThat(peer("*.example.com").identifies(Member.parse("m1=a.example.com:7800")))
                 .isTrue();
 
-        assertThat(peer("b.example").identifies(Member.parse("m1=a.example:7800"))).isFalse();
-        assertThat(peer("10.0.0.1").identifies(Member.parse("m1=10.0.0.11:7800"))).isFalse();
+        assertThat(peer("b.example").identifies(Member.parse("m1=a.example:7800")))
+                .isFalse();
+        assertThat(peer("10.0.0.1").identifies(Member.parse("m1=10.0.0.11:7800")))
+                .isFalse();
         assertThat(peer("*.example.com").identifies(Member.parse("m1=a.b.example.com:7800")))
                 .isFalse();
         assertThat(peer("*.example.com").identifies(Member.parse("m1=example.com:7800")))
                 .isFalse();
-        assertThat(peer("*.com").identifies(Member.parse("m1=example.com:7800"))).isFalse();
+        assertThat(peer("*.com").identifies(Member.parse("m1=example.com:7800")))
+                .isFalse();
         assertThat(peer("*").identifies(Member.parse("m1=example:7800"))).isFalse();
-        assertThat(PeerCertificate.NOBODY.identifies(Member.parse("m1=a.example:7800"))).isFalse();
+        assertThat(PeerCertificate.NOBODY.identifies(Member.parse("m1=a.example:7800")))
+                .isFalse();
     }
 
     private static PeerCertificate peer(String name) {

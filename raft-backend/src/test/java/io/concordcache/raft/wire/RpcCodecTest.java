@@ -45,7 +45,8 @@ class RpcCodecTest {
 
     private static final MemberStatus WITH_CLIENTS = STATUS.withClients(new LeasedClients(1, 2, 1L << 40, 0));
 
-    private static final Response.Invalidate DROP = new Response.Invalidate(-3, 9, List.of(new Slot(7, KEY)), List.of(-8L), true);
+    private static final Response.Invalidate DROP =
+            new Response.Invalidate(-3, 9, List.of(new Slot(7, KEY)), List.of(-8L), true);
 
     static Stream<Request> requests() {
         return Stream.of(
@@ -132,7 +133,8 @@ class RpcCodecTest {
                         List.of(),
                         List.of(),
                         new Response.Details(new ClusterId(7, 1), 3, 2, 6)),
-                new Response.LeasedEntries(new Response.Entries(Arrays.asList(ENTRY, null), 3, 4, 5), List.of(true, false)),
+                new Response.LeasedEntries(
+                        new Response.Entries(Arrays.asList(ENTRY, null), 3, 4, 5), List.of(true, false)),
                 new Response.LeaseGrant(-3, 1_000_000, null),
                 new Response.LeaseGrant(0, 5, DROP),
                 DROP,
@@ -174,7 +176,8 @@ class RpcCodecTest {
         ByteBuffer plain = RequestCodec.encode("cluster", request);
         assertThat(RequestCodec.decode(RequestCodec.traced(plain, CONTEXT)))
                 .isEqualTo(new RequestCodec.DecodedRequest("cluster", request, CONTEXT, null));
-        assertThat(RequestCodec.decode(plain)).isEqualTo(new RequestCodec.DecodedRequest("cluster", request, null, null));
+        assertThat(RequestCodec.decode(plain))
+                .isEqualTo(new RequestCodec.DecodedRequest("cluster", request, null, null));
     }
 
     /** Members without tracing support read the first byte as an unknown version, and reject the request. */

@@ -56,7 +56,8 @@ class ClusterRecipesIT {
     private static List<String> inManual(String regex) throws IOException {
         List<String> found = new ArrayList<>();
         try (Stream<Path> files = Stream.concat(Files.list(ROOT), Files.list(ROOT.resolve("docs")))) {
-            for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
                 Pattern.compile(regex)
                         .matcher(Files.readString(page).replace("\\\n", ""))
                         .results()
@@ -161,7 +162,8 @@ class ClusterRecipesIT {
 
     private void assertServing(List<Process> servers) throws IOException {
         awaitLine(servers, "serving");
-        String status = inManual("concord (status --servers a:7800 +--tls[^\n`]*)").get(0);
+        String status =
+                inManual("concord (status --servers a:7800 +--tls[^\n`]*)").get(0);
         Process operator = concord("operator", onHost("operator", status));
         assertThat(String.join("\n", operator.inputReader().lines().toList()))
                 .contains("leader", "follower", "a:7800", "b:7800", "c:7800");

@@ -36,8 +36,8 @@ class KubernetesIT {
     @TempDir
     Path directory;
 
-    private static void replaceUnderLoad(KubernetesSimulator platform, StatefulSet set, List<String> command, PodSpec client)
-            throws IOException {
+    private static void replaceUnderLoad(
+            KubernetesSimulator platform, StatefulSet set, List<String> command, PodSpec client) throws IOException {
         platform.start(set, command);
         Process shop = platform.start("client", "", client, Shop.COMMAND);
         BufferedReader said = shop.inputReader();

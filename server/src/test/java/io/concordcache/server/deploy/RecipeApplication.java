@@ -26,7 +26,8 @@ final class RecipeApplication {
             for (int i = 1; i < args.length; i++) {
                 hosts.put(args[i], "up");
             }
-            await().atMost(Duration.ofMinutes(1)).until(() -> hosts.getAll(HOSTS).size() == HOSTS.size());
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> hosts.getAll(HOSTS).size() == HOSTS.size());
             System.out.println(READY);
             var unused = System.in.readAllBytes();
         }

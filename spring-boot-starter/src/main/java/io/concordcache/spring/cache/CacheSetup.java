@@ -146,9 +146,7 @@ public final class CacheSetup {
         if (pending != null && store.outage() == null) {
             var unused = CompletableFuture.runAsync(this::complete, task -> new Thread(task, "concord-setup").start())
                     .exceptionally(failure -> {
-                        LOG.warn(
-                                "The application's caches could not be set up; their next use retries",
-                                failure);
+                        LOG.warn("The application's caches could not be set up; their next use retries", failure);
                         return null;
                     });
         }

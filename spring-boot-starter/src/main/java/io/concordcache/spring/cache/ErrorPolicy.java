@@ -37,8 +37,7 @@ final class ErrorPolicy {
             case "run-method" -> true;
             case "fail" -> false;
             default ->
-                throw new ConfigurationException(
-                        PROPERTY + " = '" + choice + "' is not valid; use run-method or fail");
+                throw new ConfigurationException(PROPERTY + " = '" + choice + "' is not valid; use run-method or fail");
         };
         return new ErrorPolicy(runsMethod, SimpleCacheErrorHandler::new, new AtomicBoolean());
     }

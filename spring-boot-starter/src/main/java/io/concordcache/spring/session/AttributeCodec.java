@@ -95,7 +95,8 @@ final class AttributeCodec {
             return copyOrDecode(bytes);
         } catch (MarshalException e) {
             if (warned.size() < MAX_WARNINGS && warned.add(name + e.getMessage())) {
-                LOG.warn("The session attribute '{}' cannot be read and is treated as absent: {}", name, e.getMessage());
+                LOG.warn(
+                        "The session attribute '{}' cannot be read and is treated as absent: {}", name, e.getMessage());
             }
             return null;
         }

@@ -80,7 +80,8 @@ final class SessionWriter implements ConcordSession.Listener {
                 session.saved(
                         now.id().equals(read.id())
                                 ? now
-                                : new StoredSession(read.id(), read.version(), now.usedMillis(), change.applyTo(read.state())));
+                                : new StoredSession(
+                                        read.id(), read.version(), now.usedMillis(), change.applyTo(read.state())));
                 return;
             }
             entries.checkDeadline(deadline);

@@ -86,7 +86,8 @@ public final class CompressingMarshaller implements Marshaller, ValueTemplate.Fa
         EncodingReader in = new EncodingReader(bytes, 1, bytes.length);
         long length = in.readVarint();
         if (length < 0 || length > maxBytes) {
-            throw new MarshalException("the bytes are corrupt, or hold a value of " + Long.toUnsignedString(length) + " bytes, which exceeds the maximum of " + maxBytes + " (setting limits.value)");
+            throw new MarshalException("the bytes are corrupt, or hold a value of " + Long.toUnsignedString(length)
+                    + " bytes, which exceeds the maximum of " + maxBytes + " (setting limits.value)");
         }
         return how.decompress(bytes, in.position(), (int) length);
     }

@@ -125,8 +125,8 @@ final class KeyEqualityCheck {
                 components[j] = shape.get(copy, j);
             }
             Object before = components[i];
-            components[i] =
-                    differentValue(before, copy.getClass().getRecordComponents()[i].getType());
+            components[i] = differentValue(
+                    before, copy.getClass().getRecordComponents()[i].getType());
             if (before == null && components[i] == null) {
                 continue;
             }

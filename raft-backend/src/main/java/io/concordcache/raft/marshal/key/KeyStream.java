@@ -473,7 +473,8 @@ final class KeyStream {
         while (end > 0 && bytes.startsWith("\0\0\0\0\0\0\0\0", end - Long.BYTES)) {
             end -= Long.BYTES;
         }
-        return rewritten(set, set.type, List.of(rewritten(words, words.type, List.of(bytes.substring(0, end))), Mark.END));
+        return rewritten(
+                set, set.type, List.of(rewritten(words, words.type, List.of(bytes.substring(0, end))), Mark.END));
     }
 
     /** Normalizes the calendar fields, which are computed lazily from the time and ignored by equals. */

@@ -209,7 +209,8 @@ final class StreamCollections {
                     "java.util.Collections$SynchronizedNavigableMap" -> backingContent(parts.get(0), Kind.MAP);
             case "java.util.Collections$CheckedMap",
                     "java.util.Collections$CheckedSortedMap",
-                    "java.util.Collections$CheckedNavigableMap" -> backingContent(parts.get(1), Kind.MAP); // preceded by the key type
+                    "java.util.Collections$CheckedNavigableMap" ->
+                backingContent(parts.get(1), Kind.MAP); // preceded by the key type
             case "java.util.Collections$EmptyMap", "java.util.Collections$SingletonMap" -> new Content(Kind.MAP, parts);
             case "java.util.Collections$UnmodifiableMap",
                     "java.util.Collections$UnmodifiableSortedMap",

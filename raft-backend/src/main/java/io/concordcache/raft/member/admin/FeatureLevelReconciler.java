@@ -94,7 +94,8 @@ public final class FeatureLevelReconciler {
             obstacle = e.getMessage();
             boolean isRefused = e instanceof RequestRejectedException;
             if (isRefused && setting == MemberSettings.AUTO_LEVEL) {
-                wanted = FeatureLevel.INITIAL; // bootstrapped with an older release, to which the operator may roll back
+                wanted =
+                        FeatureLevel.INITIAL; // bootstrapped with an older release, to which the operator may roll back
             }
             return !isRefused;
         }
@@ -126,7 +127,8 @@ public final class FeatureLevelReconciler {
         if (now >= FeatureLevel.LATEST) {
             return "";
         }
-        return "The feature level is " + now + ", so these features are disabled: " + String.join(", ", FeatureLevel.disabledAt(now))
+        return "The feature level is " + now + ", so these features are disabled: "
+                + String.join(", ", FeatureLevel.disabledAt(now))
                 + ". "
                 + (now < wanted
                         ? "It is raised as soon as possible (" + why + ")"

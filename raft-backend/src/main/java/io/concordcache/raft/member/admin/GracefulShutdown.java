@@ -99,8 +99,9 @@ public final class GracefulShutdown {
         StoreThreads.daemon("concord-hand-over")
                 .newThread(() -> {
                     var unused = ending.transferLeadership(successor, millis)
-                            .handle((done, failure) ->
-                                    failure == null ? transferred.complete(null) : transferred.completeExceptionally(failure));
+                            .handle((done, failure) -> failure == null
+                                    ? transferred.complete(null)
+                                    : transferred.completeExceptionally(failure));
                 })
                 .start();
         try {

@@ -322,7 +322,9 @@ public final class MemberAdmin implements ClusterAdmin {
                 member,
                 removed,
                 now,
-                cluster.hasDynamicMembership() ? voterReconciler.without(removed, now, reachableIds(now, removed)) : now.without(removed));
+                cluster.hasDynamicMembership()
+                        ? voterReconciler.without(removed, now, reachableIds(now, removed))
+                        : now.without(removed));
     }
 
     private void replace(String id) {

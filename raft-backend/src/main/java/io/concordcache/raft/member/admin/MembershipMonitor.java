@@ -14,8 +14,8 @@ import io.concordcache.raft.membership.MemberContext;
 import io.concordcache.raft.membership.MemberPolicy;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.membership.PeerSeedLists;
-import io.concordcache.raft.membership.ProbeResults;
 import io.concordcache.raft.membership.Predecessor;
+import io.concordcache.raft.membership.ProbeResults;
 import io.concordcache.raft.membership.RecoveryPolicy;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.link.MemberChannels;
@@ -244,7 +244,8 @@ public final class MembershipMonitor implements AutoCloseable {
         synchronized (policy) {
             needsProbes = policy.needsProbes(own);
         }
-        PeerProber.Result probed = needsProbes ? discover() : new PeerProber.Result(new ProbeResults(own, Map.of()), Map.of());
+        PeerProber.Result probed =
+                needsProbes ? discover() : new PeerProber.Result(new ProbeResults(own, Map.of()), Map.of());
         if (closed || replica.memberOrNull() != member) {
             return; // the state that was read may be that of a server which is restarting
         }

@@ -36,7 +36,10 @@ public final class VoterReconciler {
     /** Starts the next change, if one is due and none is in flight. Does not wait. */
     public void reconcile() {
         RatisMember member = replica.memberOrNull();
-        if (member == null || !cluster.hasDynamicMembership() || !replica.isLeading() || !changing.compareAndSet(false, true)) {
+        if (member == null
+                || !cluster.hasDynamicMembership()
+                || !replica.isLeading()
+                || !changing.compareAndSet(false, true)) {
             return;
         }
         Membership now = member.membership();
@@ -72,8 +75,8 @@ public final class VoterReconciler {
     Membership without(Member leaving, Membership now, Set<String> answering) {
         Membership next = policy.without(leaving, now, cluster.self(), seen(answering));
         if (next == null) {
-            throw new StoreUnavailableException(
-                    "not removed: " + cluster.self() + " has just become leader and does not know yet which members respond");
+            throw new StoreUnavailableException("not removed: " + cluster.self()
+                    + " has just become leader and does not know yet which members respond");
         }
         return next;
     }

@@ -94,7 +94,9 @@ public final class IdentityFile {
                 throw unusable(identity.file, e);
             }
         } else if (!owner.equals(member.id())) {
-            throw new StartException("the directory " + directory + " belongs to member '" + owner + "', not to '" + member.id() + "'; give each member its own directory. A member that is named by its" + " address needs an empty directory at a new address");
+            throw new StartException("the directory " + directory + " belongs to member '" + owner + "', not to '"
+                    + member.id() + "'; give each member its own directory. A member that is named by its"
+                    + " address needs an empty directory at a new address");
         }
         return identity;
     }

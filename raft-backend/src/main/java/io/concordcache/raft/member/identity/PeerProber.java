@@ -51,8 +51,8 @@ public final class PeerProber {
 
     private Result probe(List<Member> contacts, int rounds) {
         Response.ProbeResult before = own.get();
-        Request.Probe probe =
-                new Request.Probe(new Request.PeerIdentity(before.member(), before.incarnation(), before.configuredMembers()), true);
+        Request.Probe probe = new Request.Probe(
+                new Request.PeerIdentity(before.member(), before.incarnation(), before.configuredMembers()), true);
         Set<String> asked = new HashSet<>(Set.of(before.member().address()));
         Map<String, Response.ProbeResult> answers = new LinkedHashMap<>();
         Map<String, String> refusals = new HashMap<>();

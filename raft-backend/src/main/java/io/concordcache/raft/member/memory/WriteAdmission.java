@@ -1,8 +1,8 @@
 package io.concordcache.raft.member.memory;
 
 import io.concordcache.raft.access.RateLimitedLogger;
-import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.AppendResult;
+import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LogEntry;
@@ -50,7 +50,8 @@ public final class WriteAdmission implements LogWriter.Admission {
     }
 
     @Override
-    public CompletableFuture<AppendResult> admit(LogEntry entry, Function<LogEntry, CompletableFuture<AppendResult>> append) {
+    public CompletableFuture<AppendResult> admit(
+            LogEntry entry, Function<LogEntry, CompletableFuture<AppendResult>> append) {
         CacheState state = leadingState.get();
         if (state == null) {
             return append.apply(entry);

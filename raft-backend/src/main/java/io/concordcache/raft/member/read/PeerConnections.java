@@ -2,8 +2,8 @@ package io.concordcache.raft.member.read;
 
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.member.replica.Replica;
-import io.concordcache.raft.ratis.PeerClient;
 import io.concordcache.raft.ratis.MemberPosition;
+import io.concordcache.raft.ratis.PeerClient;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.Voters;
 import io.concordcache.raft.ratis.transport.VoteConnections;

@@ -85,7 +85,9 @@ public final class ReadConsistency {
         if (level == ReadLevel.SESSION) {
             return awaitSessionState(from);
         }
-        return level != ReadLevel.LINEARIZABLE || singleNode || byLease.test(from.leases()) ? from : passWithoutLease(from);
+        return level != ReadLevel.LINEARIZABLE || singleNode || byLease.test(from.leases())
+                ? from
+                : passWithoutLease(from);
     }
 
     /** As {@link #passBarrier}, and requests a lease for later reads. */

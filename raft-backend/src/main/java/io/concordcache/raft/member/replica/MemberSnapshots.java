@@ -39,6 +39,7 @@ public final class MemberSnapshots {
 
     /** @throws io.concordcache.raft.store.StoreUnavailableException if there is no snapshot yet; one is then taken */
     public Response readChunk(Request.Fetch fetch) {
-        return SnapshotChunkReader.read(replica.member(), replica.stateMachine(), this::requestSnapshot, membersFile, fetch);
+        return SnapshotChunkReader.read(
+                replica.member(), replica.stateMachine(), this::requestSnapshot, membersFile, fetch);
     }
 }

@@ -165,7 +165,8 @@ public final class ReplicaSupervisor {
     /** Gives the state machine the pending recovery, unless that has expired. Returns whether there is one. */
     private boolean prepareRecovery() {
         if (recovery != null && System.nanoTime() - recoveryDeadline > 0) {
-            LOG.warn("The recovery of the member in {} could not start within the timeout and was abandoned", directory);
+            LOG.warn(
+                    "The recovery of the member in {} could not start within the timeout and was abandoned", directory);
             recovery = null;
         }
         Membership pending = recovery;
@@ -229,7 +230,9 @@ public final class ReplicaSupervisor {
         if (started != null && started.votesByOldConfiguration()) {
             replica.setProblem("it votes with an outdated configuration");
         }
-        return replica.problem() != null || recovery != null || (started != null && !started.isRunning() && replica.unreadable() == null);
+        return replica.problem() != null
+                || recovery != null
+                || (started != null && !started.isRunning() && replica.unreadable() == null);
     }
 
     private void restart() {
@@ -239,7 +242,8 @@ public final class ReplicaSupervisor {
             if (replica.isClosed() || !StartupChecks.hasFreeSpace(directory)) {
                 return;
             }
-            if (!replica.stateMachine().isServerTerminated()) { // or it could write to files that the next server has already read
+            if (!replica.stateMachine()
+                    .isServerTerminated()) { // or it could write to files that the next server has already read
                 throw new IOException("the previous Raft server has not stopped yet");
             }
             if (loggedFailure == null) {

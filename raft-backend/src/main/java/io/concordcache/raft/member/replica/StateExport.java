@@ -167,7 +167,8 @@ public final class StateExport {
                     }
                 }
             } catch (IOException e) {
-                fail(new StoreUnavailableException("backup failed: its temporary file cannot be read: " + e.getMessage(), e));
+                fail(new StoreUnavailableException(
+                        "backup failed: its temporary file cannot be read: " + e.getMessage(), e));
             }
         }
 

@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.rpc;
 
-import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.AppendResult;
+import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.member.admin.AuditFormatter;
@@ -112,7 +112,8 @@ public final class AppendHandler {
         }
         return notifier.appendFor(append.from(), () -> log.append(member, append.entry()))
                 .handle((logged, failure) -> {
-                    if (logged != null && (!append.wantsTerm() || !notifier.hasReplicated(append.from(), logged.index()))) {
+                    if (logged != null
+                            && (!append.wantsTerm() || !notifier.hasReplicated(append.from(), logged.index()))) {
                         notifier.notifyNow(append.from());
                     }
                     return response(append, caller, actions, logged, failure);
@@ -126,8 +127,8 @@ public final class AppendHandler {
             @Nullable AppendResult logged,
             @Nullable Throwable failure) {
         if (logged != null) {
-            actions.forEach(
-                    action -> authorizer.audit(caller, action.description(), AuditFormatter.result(logged.applied(), action)));
+            actions.forEach(action ->
+                    authorizer.audit(caller, action.description(), AuditFormatter.result(logged.applied(), action)));
             return new Response.Appended(logged.applied(), logged.index(), append.wantsTerm() ? logged.term() : 0);
         }
         Throwable cause = Causes.of(Objects.requireNonNull(failure));

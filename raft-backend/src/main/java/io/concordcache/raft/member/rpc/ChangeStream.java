@@ -201,7 +201,10 @@ final class ChangeStream implements ChangeListener {
         last.bytes += entryBytes;
         last.lastIndex = index;
         last.nowMillis = nowMillis;
-        setBacklog(waitingBytes + entryBytes, waitingChanges + entryChanges.size(), Math.max(largestBatchBytes, last.bytes));
+        setBacklog(
+                waitingBytes + entryBytes,
+                waitingChanges + entryChanges.size(),
+                Math.max(largestBatchBytes, last.bytes));
     }
 
     /** Sends as much as the connection accepts now. */

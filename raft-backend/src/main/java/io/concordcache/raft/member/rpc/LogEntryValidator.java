@@ -97,7 +97,8 @@ public final class LogEntryValidator {
         try {
             whole = machine.state().completedBy(last);
         } catch (CorruptDataException e) {
-            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "the chunks do not form a valid command: " + e.getMessage());
+            throw new RequestRejectedException(
+                    Reason.NOT_UNDERSTOOD, "the chunks do not form a valid command: " + e.getMessage());
         } catch (IllegalStateException e) {
             throw new StoreUnavailableException("not applied: " + e.getMessage(), e);
         }

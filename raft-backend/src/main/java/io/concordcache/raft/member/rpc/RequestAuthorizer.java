@@ -31,7 +31,10 @@ public final class RequestAuthorizer {
 
     /** @param access null to allow every request */
     public RequestAuthorizer(
-            @Nullable AccessFileWatcher access, MemberAuthenticator members, Replica replica, ReadConsistency consistency) {
+            @Nullable AccessFileWatcher access,
+            MemberAuthenticator members,
+            Replica replica,
+            ReadConsistency consistency) {
         this.access = access;
         this.members = members;
         this.replica = replica;
@@ -97,7 +100,9 @@ public final class RequestAuthorizer {
 
     /** Returns the caller's name for logs. */
     String name(Caller caller) {
-        return access == null ? caller.identity().peer().toString() : access.grants().name(caller.identity());
+        return access == null
+                ? caller.identity().peer().toString()
+                : access.grants().name(caller.identity());
     }
 
     /** Writes the result of a caller's action to the audit log. */

@@ -114,8 +114,8 @@ public final class ClientLeaseManager implements RatisStateMachine.LogObserver {
         if (longest.isZero() || leases != null) {
             return;
         }
-        SubLeases granting =
-                new SubLeases(own, new SecureRandom().nextLong(), longest.toNanos(), MAX_NEAR_ENTRIES, lastIndex, budget);
+        SubLeases granting = new SubLeases(
+                own, new SecureRandom().nextLong(), longest.toNanos(), MAX_NEAR_ENTRIES, lastIndex, budget);
         if (file != null && Files.exists(file)) {
             granting.awaitEarlierLeases(Math.max(longest.toNanos(), readMarker(file)), System.nanoTime());
         }

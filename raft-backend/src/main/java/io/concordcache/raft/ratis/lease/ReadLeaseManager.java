@@ -2,8 +2,8 @@ package io.concordcache.raft.ratis.lease;
 
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.lease.ReadLeases;
 import io.concordcache.raft.lease.LeaseRenewalPolicy;
+import io.concordcache.raft.lease.ReadLeases;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.Voters;

@@ -81,7 +81,8 @@ public final class LinkCompression {
         int length = ByteBuffer.wrap(body).getInt();
         long most = how == Compression.LZ4 ? (long) LZ4_MAX_RATIO * body.length : Rpc.MAX_MESSAGE_BYTES;
         if (length < 0 || length > Math.min(most, Rpc.MAX_MESSAGE_BYTES)) {
-            throw new IOException("a compressed frame of " + body.length + " bytes announces an invalid length of " + length);
+            throw new IOException(
+                    "a compressed frame of " + body.length + " bytes announces an invalid length of " + length);
         }
         try {
             return how.decompress(body, Integer.BYTES, length);

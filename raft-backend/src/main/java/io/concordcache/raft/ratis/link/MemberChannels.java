@@ -146,7 +146,8 @@ public final class MemberChannels implements AutoCloseable {
     }
 
     private MemberConnection connection(Member member) {
-        return connections.computeIfAbsent(member.address(), address -> new MemberConnection(member, connectionContext));
+        return connections.computeIfAbsent(
+                member.address(), address -> new MemberConnection(member, connectionContext));
     }
 
     /**

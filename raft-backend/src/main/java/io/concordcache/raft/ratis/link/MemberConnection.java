@@ -98,7 +98,8 @@ final class MemberConnection {
         if (bytes > Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES) {
             throw new RequestRejectedException(
                     RequestRejectedException.Reason.BATCH_TOO_LARGE,
-                    "the request has " + bytes + " bytes; the limit is " + (Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES) + ": request fewer keys at a time");
+                    "the request has " + bytes + " bytes; the limit is " + (Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES)
+                            + ": request fewer keys at a time");
         }
         Call call = new Call(ids.incrementAndGet(), request, encoded, trace, waitsForConnection);
         if (context.isClosed.getAsBoolean()) {
@@ -248,7 +249,8 @@ final class MemberConnection {
             try {
                 context.onPush.accept(member, ResponseCodec.decode(body));
             } catch (CorruptDataException e) {
-                throw new IOException("cannot decode a pushed message", e); // continuing could serve invalidated entries
+                throw new IOException(
+                        "cannot decode a pushed message", e); // continuing could serve invalidated entries
             }
         }
 
@@ -297,8 +299,7 @@ final class MemberConnection {
             open.close();
         }
         calls.values()
-                .forEach(call ->
-                        call.completeExceptionally(new IllegalStateException("the connections are closed")));
+                .forEach(call -> call.completeExceptionally(new IllegalStateException("the connections are closed")));
     }
 
     /** Older releases mistake the envelope marker for a version number. */

@@ -14,7 +14,8 @@ public final class PortThreads implements AutoCloseable {
     private static final int ACCEPTING_AND_SERVING = 2;
     private static final long END_MILLIS = 1000;
 
-    private final EventLoopGroup threads = new NioEventLoopGroup(ACCEPTING_AND_SERVING, StoreThreads.daemon("concord-port"));
+    private final EventLoopGroup threads =
+            new NioEventLoopGroup(ACCEPTING_AND_SERVING, StoreThreads.daemon("concord-port"));
 
     /** Configures the server to use these threads. */
     public NettyServerBuilder serve(NettyServerBuilder server) {

@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis.link;
 
-import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.AppendResult;
+import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;

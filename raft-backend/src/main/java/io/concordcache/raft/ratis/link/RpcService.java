@@ -168,7 +168,8 @@ public final class RpcService {
      * @param tls null for none
      * @param members decides who may use Ratis' protocol
      */
-    public static GrpcServices.Customizer on(String cluster, Handler handler, @Nullable Tls tls, MemberAuthenticator members) {
+    public static GrpcServices.Customizer on(
+            String cluster, Handler handler, @Nullable Tls tls, MemberAuthenticator members) {
         ServerServiceDefinition service = ServerServiceDefinition.builder(Rpc.SERVICE)
                 .addMethod(
                         Rpc.STREAM,
@@ -355,7 +356,8 @@ public final class RpcService {
         private static ByteBuffer tooLarge(long bytes, long limit) {
             return ResponseCodec.encode(new RefusedException(
                             Reason.BATCH_TOO_LARGE,
-                            "the response has " + bytes + " bytes; the limit is " + limit + ": request fewer keys at a time")
+                            "the response has " + bytes + " bytes; the limit is " + limit
+                                    + ": request fewer keys at a time")
                     .response());
         }
     }

@@ -143,7 +143,8 @@ public final class SharedPort extends NioServerSocketChannel {
         try {
             if (selector.keys().size() >= MAX_SILENT || !connections.add(channel)) {
                 TOO_MANY.warn(
-                        "closed a connection from {}: too many connections, from this address or in total" + " (limits.connections, limits.connections-per-address); {} have not completed a handshake",
+                        "closed a connection from {}: too many connections, from this address or in total"
+                                + " (limits.connections, limits.connections-per-address); {} have not completed a handshake",
                         channel.socket().getRemoteSocketAddress(),
                         selector.keys().size());
                 close(channel);

@@ -109,8 +109,7 @@ public final class CommitNotifier {
         followers
                 .get()
                 .running()
-                .filter(appender ->
-                        RaftPeers.memberId(appender.getFollowerId()).equals(followerId))
+                .filter(appender -> RaftPeers.memberId(appender.getFollowerId()).equals(followerId))
                 .forEach(appender -> {
                     if (appender instanceof LinkAppender link) {
                         link.sendNow();

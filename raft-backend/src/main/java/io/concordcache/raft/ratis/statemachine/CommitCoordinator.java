@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis.statemachine;
 
-import io.concordcache.raft.commit.AppliedIndex;
 import io.concordcache.raft.commit.AppendResult;
+import io.concordcache.raft.commit.AppliedIndex;
 import io.concordcache.raft.lease.ReadLeases;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.concordcache.raft.ratis.statemachine;
 
+import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.commit.AppliedIndex;
 import io.concordcache.raft.commit.LeaderClock;
-import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheMachine;
@@ -368,8 +368,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     public void notifyTermIndexUpdated(long term, long index) {
         components().applier().exclusively(() -> {
             super.notifyTermIndexUpdated(term, index);
-            var unused =
-                    incoming.take(TermIndex.valueOf(term, index)); // evicts a former leader's entry
+            var unused = incoming.take(TermIndex.valueOf(term, index)); // evicts a former leader's entry
             leases.applied(index, List.of(), System.nanoTime());
             applied.advanceTo(index);
             listener.advanced();
@@ -602,7 +601,9 @@ public final class RatisStateMachine extends BaseStateMachine {
             snapshots.applied(
                     machine, upTo, proto.getStateMachineLogEntry().getLogData().size(), isWrite(entry, done));
             CompletableFuture<AppendResult> caller = known == null ? null : known.caller();
-            return caller == null ? () -> {} : () -> commits.acknowledge(caller, new AppendResult(done, upTo.getIndex(), upTo.getTerm()));
+            return caller == null
+                    ? () -> {}
+                    : () -> commits.acknowledge(caller, new AppendResult(done, upTo.getIndex(), upTo.getTerm()));
         } catch (RuntimeException | Error e) {
             String what = "the log entry " + proto.getIndex() + " cannot be applied; this replica stops";
             listener.applyFailed(what, e); // first: there may be no memory to log it

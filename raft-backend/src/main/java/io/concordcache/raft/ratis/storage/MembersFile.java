@@ -112,7 +112,8 @@ public final class MembersFile {
         if (there == null || there.getIndex() <= Math.max(lastIndex, snapshotIndex)) {
             return;
         }
-        LOG.warn("{} refers to entry {}, but the log ends at {}; rewinding the file", file, there.getIndex(), lastIndex);
+        LOG.warn(
+                "{} refers to entry {}, but the log ends at {}; rewinding the file", file, there.getIndex(), lastIndex);
         Files.deleteIfExists(copy);
         if (snapshotIndex < 0) {
             Files.delete(file); // the log has every configuration
@@ -192,7 +193,9 @@ public final class MembersFile {
             return true;
         } catch (IOException e) {
             FAILED.warn(
-                    "cannot write the membership to {} ({}); the log is not purged until this succeeds", copy, e.toString());
+                    "cannot write the membership to {} ({}); the log is not purged until this succeeds",
+                    copy,
+                    e.toString());
             return false;
         }
     }

@@ -128,7 +128,8 @@ public final class SnapshotRepair {
     }
 
     /** Returns the next chunk, or null if it is currently unavailable. */
-    private Response.@Nullable SnapshotChunk fetchChunk(Member other, Response.@Nullable SnapshotChunk before, long from, long offset) {
+    private Response.@Nullable SnapshotChunk fetchChunk(
+            Member other, Response.@Nullable SnapshotChunk before, long from, long offset) {
         Request.Fetch fetch = before == null
                 ? new Request.Fetch(from, -1, -1, 0)
                 : new Request.Fetch(from, before.term(), before.index(), offset);

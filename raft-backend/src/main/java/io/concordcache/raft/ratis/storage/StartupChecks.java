@@ -98,7 +98,10 @@ public final class StartupChecks {
         try (ServerSocket socket = new ServerSocket()) {
             InetAddress address = InetAddress.getByName(listen.getHostString());
             if (security.tls() == null && !security.plaintextAllowed() && !address.isLoopbackAddress()) {
-                throw new StartException("TLS is off, so anyone who can reach " + listen.getHostString() + ":" + listen.getPort() + " could read and write all entries. Set tls.enabled, with tls.certificate," + " tls.key and tls.trust; or listen on a loopback address; or, on a trusted network," + " set plaintext: allowed");
+                throw new StartException("TLS is off, so anyone who can reach " + listen.getHostString() + ":"
+                        + listen.getPort() + " could read and write all entries. Set tls.enabled, with tls.certificate,"
+                        + " tls.key and tls.trust; or listen on a loopback address; or, on a trusted network,"
+                        + " set plaintext: allowed");
             }
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(address, listen.getPort()));
@@ -148,7 +151,8 @@ public final class StartupChecks {
             SnapshotFile.repairChecksums(snapshots, settings.clusterName());
             SnapshotFile newest = SnapshotFile.newest(SnapshotFile.list(snapshots));
             if (!Files.exists(vote) && (hasLog || hasSnapshot || Files.exists(members))) {
-                throw new CorruptDataException("the vote file " + vote + " is missing; without it this member could vote twice in one term");
+                throw new CorruptDataException(
+                        "the vote file " + vote + " is missing; without it this member could vote twice in one term");
             }
             if (Files.exists(vote)) {
                 refuseUnreadableVote(vote);
@@ -171,9 +175,7 @@ public final class StartupChecks {
             }
         } catch (InvalidProtocolBufferException e) {
             throw startException(
-                    settings,
-                    directory,
-                    new CorruptDataException("the membership file " + members + " is corrupt", e));
+                    settings, directory, new CorruptDataException("the membership file " + members + " is corrupt", e));
         } catch (CorruptDataException e) {
             throw startException(settings, directory, e);
         } catch (IOException e) {
@@ -190,8 +192,7 @@ public final class StartupChecks {
                 throw new IllegalArgumentException("term " + term + " and no vote");
             }
         } catch (IllegalArgumentException | CharacterCodingException e) {
-            throw new CorruptDataException(
-                    "the vote file " + vote + " is corrupt", e);
+            throw new CorruptDataException("the vote file " + vote + " is corrupt", e);
         }
     }
 
@@ -227,10 +228,12 @@ public final class StartupChecks {
         boolean stoodAlone = ids.equals(List.of(RaftPeers.ALONE.toString()));
         ClusterSettings cluster = settings.cluster();
         if (cluster == null && !stoodAlone) {
-            throw new StartException("the directory " + directory + " belongs to a member of the cluster " + ids + "; configure the members and this member's id, or use another directory");
+            throw new StartException("the directory " + directory + " belongs to a member of the cluster " + ids
+                    + "; configure the members and this member's id, or use another directory");
         }
         if (cluster != null && stoodAlone && !cluster.self().id().equals(ids.get(0))) {
-            throw new StartException("the directory " + directory + " belongs to a single node, not to a cluster" + " member; start it without members, or use another directory");
+            throw new StartException("the directory " + directory + " belongs to a single node, not to a cluster"
+                    + " member; start it without members, or use another directory");
         }
     }
 
@@ -256,7 +259,8 @@ public final class StartupChecks {
         try {
             long free = Files.getFileStore(directory).getUsableSpace();
             if (free < MIN_FREE_BYTES) {
-                throw new StartException("the directory " + directory + " has only " + free + " bytes of free space; at least " + MIN_FREE_BYTES + " are required");
+                throw new StartException("the directory " + directory + " has only " + free
+                        + " bytes of free space; at least " + MIN_FREE_BYTES + " are required");
             }
         } catch (IOException e) {
             throw unreadable(directory, e);

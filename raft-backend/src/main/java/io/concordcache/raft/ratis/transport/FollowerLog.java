@@ -161,8 +161,7 @@ final class FollowerLog {
             AppendEntriesRequestProto request, AppendEntriesReplyProto answer, boolean counts) {
         try {
             if (answer.getResult() == AppendResult.SUCCESS && !counts) {
-                throw new IOException(
-                        "this member follows a leader newer than term " + request.getLeaderTerm());
+                throw new IOException("this member follows a leader newer than term " + request.getLeaderTerm());
             }
             if (answer.getResult() == AppendResult.SUCCESS && !server.hasWritten(request)) {
                 throw new IOException("the log is not known to be written up to " + last(request));

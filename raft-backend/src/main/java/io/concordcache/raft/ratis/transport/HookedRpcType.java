@@ -156,7 +156,11 @@ public final class HookedRpcType implements RpcType {
             RaftRpcRequestProto ofMember = MemberAuthenticator.memberRequestHeader(request);
             if (ofMember != null) {
                 links.members()
-                        .require(caller == null ? PeerCertificate.NOBODY : caller.identity().peer(), ofMember.getRequestorId());
+                        .require(
+                                caller == null
+                                        ? PeerCertificate.NOBODY
+                                        : caller.identity().peer(),
+                                ofMember.getRequestorId());
                 requireAddressee(server, ofMember);
             }
             if (request instanceof RequestVoteRequestProto) {

@@ -42,6 +42,7 @@ public final class VoteConnections {
     public void reset(Member other) {
         // Otherwise Ratis waits 3 s for the old connection to close gracefully, and keeps sending on it meanwhile.
         Thread.currentThread().interrupt();
-        server.getServerRpc().handleException(RaftPeers.raftId(other.id()), new IOException("the member was unreachable"), true);
+        server.getServerRpc()
+                .handleException(RaftPeers.raftId(other.id()), new IOException("the member was unreachable"), true);
     }
 }

@@ -57,7 +57,8 @@ class LinkCompressionTest {
     }
 
     @Property(tries = 500)
-    void arbitraryBytesAreDecodedOrRejected(@ForAll("libraries") Compression how, @ForAll @Size(max = 200) byte[] bytes) {
+    void arbitraryBytesAreDecodedOrRejected(
+            @ForAll("libraries") Compression how, @ForAll @Size(max = 200) byte[] bytes) {
         readOrRefuse(how, bytes);
     }
 

@@ -92,7 +92,8 @@ class OlderMemberTest {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Void> served = CompletableFuture.runAsync(() -> serve(listener));
             Member member = new Member("m", "127.0.0.1", listener.getLocalPort());
-            try (MemberChannels channels = new MemberChannels("concord", LinkCompression.OFF, null, token, Traces.none())) {
+            try (MemberChannels channels =
+                    new MemberChannels("concord", LinkCompression.OFF, null, token, Traces.none())) {
                 for (int i = 0; i < 3; i++) {
                     assertThat(channels.call(member, request, Duration.ofSeconds(10))
                                     .get(10, TimeUnit.SECONDS))

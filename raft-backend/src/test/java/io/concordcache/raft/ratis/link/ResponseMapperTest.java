@@ -23,7 +23,8 @@ class ResponseMapperTest {
                 new Response.Failed(Response.Failed.Kind.REJECTED, Reason.STORE_CLOSED.name(), "the store is closed");
         for (Response answer : List.of(rejected(Reason.STORE_CLOSED), ofAnOlderMember)) {
             assertThat(ResponseMapper.toException(answer)).isInstanceOf(StoreUnavailableException.class);
-            assertThatThrownBy(() -> ResponseMapper.toAppendResult(answer, null)).isInstanceOf(GroupCommit.NotAppendedException.class);
+            assertThatThrownBy(() -> ResponseMapper.toAppendResult(answer, null))
+                    .isInstanceOf(GroupCommit.NotAppendedException.class);
         }
         assertThat(rejected(Reason.STORE_CLOSED))
                 .isEqualTo(new Response.Failed(Response.Failed.Kind.UNAVAILABLE, "", "words"));

@@ -17,12 +17,15 @@ class DecodedEntryCacheTest {
 
     @Test
     void aFollowerThatLagsKeepsOnlyWhatFitsItsBudget() {
-        assertThat(incoming.received(TermIndex.valueOf(3, 7), ENTRY, 3 << 20, 6)).isTrue();
+        assertThat(incoming.received(TermIndex.valueOf(3, 7), ENTRY, 3 << 20, 6))
+                .isTrue();
         assertThat(incoming.received(TermIndex.valueOf(3, 7), ENTRY, 3 << 20, 6))
                 .as("a second copy")
                 .isFalse();
-        assertThat(incoming.received(TermIndex.valueOf(3, 8), ENTRY, 3 << 20, 6)).isTrue();
-        assertThat(incoming.received(TermIndex.valueOf(3, 9), ENTRY, 3 << 20, 6)).isFalse();
+        assertThat(incoming.received(TermIndex.valueOf(3, 8), ENTRY, 3 << 20, 6))
+                .isTrue();
+        assertThat(incoming.received(TermIndex.valueOf(3, 9), ENTRY, 3 << 20, 6))
+                .isFalse();
         assertThat(budget.use().bufferBytes()).isBetween(12L << 20, 13L << 20);
 
         assertThat(incoming.take(TermIndex.valueOf(3, 7))).isNotNull();
