@@ -118,6 +118,7 @@ class GoldenBytesTest {
                         .isTrue();
             }
         }
+        tags.remove((int) Tag.JSON); // JsonMarshallerTest has its golden bytes
         Set<Integer> covered = new TreeSet<>();
         for (Golden each : golden()) {
             covered.add(Integer.parseInt(each.hex.substring(0, 2), 16));

@@ -185,15 +185,21 @@ class ReadBarrierTest {
     }
 
     @Test
-    void aRoundWithoutWaitersIsNotRetried() {
+    void aCancelledReadDoesNotBlockLaterReads() {
         barrier = new ReadBarrier(group, scheduler);
         CompletableFuture<Void> read = barrier.await();
         read.cancel(false);
         CompletableFuture<Void> later = barrier.await();
-        answer(B, 1, new MemberPosition(1, 1));
         applied.advanceTo(10);
-        answer(B, 2, new MemberPosition(1, 1));
-        await().until(later::isDone);
+        // A round may time out at any moment, so every request gets a response.
+        await().until(() -> {
+            List<Asked> requests;
+            synchronized (asked) {
+                requests = List.copyOf(asked);
+            }
+            requests.forEach(request -> request.answer().complete(new MemberPosition(1, 1)));
+            return later.isDone();
+        });
         assertThat(later).isCompleted();
     }
 

@@ -316,7 +316,7 @@ class MemberLogTest {
     /** Holds the fsync thread until the returned future is completed. */
     private static CompletableFuture<Void> holdFsync(MemberLog log) throws ReflectiveOperationException {
         CompletableFuture<Void> release = new CompletableFuture<>();
-        ((Executor) field(field(log, "forcing"), "thread")).execute(release::join);
+        ((Executor) field(field(log, "syncer"), "thread")).execute(release::join);
         return release;
     }
 
@@ -460,7 +460,7 @@ class MemberLogTest {
         try (MemberLog log = open(Durability.FSYNC, -1)) {
             join(log.append(entries(1, 0, 3)));
             CountDownLatch goOn = new CountDownLatch(1);
-            ((Executor) field(field(log, "forcing"), "thread")).execute(() -> {
+            ((Executor) field(field(log, "syncer"), "thread")).execute(() -> {
                 try {
                     goOn.await();
                 } catch (InterruptedException e) {

@@ -1,0 +1,33 @@
+package io.concordcache.spring;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+
+/** The dependency rules of this module. */
+@AnalyzeClasses(packages = "io.concordcache.spring", importOptions = ImportOption.DoNotIncludeTests.class)
+class ArchitectureTest {
+    @ArchTest
+    static final ArchRule NO_PACKAGE_CYCLES =
+            slices().matching("io.concordcache.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule CACHES_AND_SESSIONS_ARE_INDEPENDENT =
+            slices().matching("io.concordcache.spring.(*)..").should().notDependOnEachOther();
+
+    @ArchTest
+    static final ArchRule THE_STORE_IS_USED_THROUGH_ITS_SPI = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.concordcache.raft.client..",
+                    "io.concordcache.raft.commit..",
+                    "io.concordcache.raft.member..",
+                    "io.concordcache.raft.ratis..",
+                    "io.concordcache.raft.wire..",
+                    "org.apache.ratis..");
+}
