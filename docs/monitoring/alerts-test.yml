@@ -62,7 +62,7 @@ tests:
           - {labels: '{alertname="ConcordLag"}', value: 1}
           - {labels: '{alertname="ConcordSlowWrites"}', value: 1}
 
-  - name: memory; a cluster that evicts is not full, and the smallest member decides
+  - name: memory; a cluster that evicts is not full, and the lowest data limit applies
     interval: 1m
     input_series:
       - {series: 'concord_memory_used_bytes{job="concord", instance="a", cluster="evicting", area="data"}', values: '95x60'}

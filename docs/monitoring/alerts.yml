@@ -25,7 +25,7 @@ groups:
         expr: max by (cluster) (increase(concord_raft_elections_total[7d])) > 3
         labels: {severity: warning}
         annotations:
-          summary: More than 3 elections in {{ $labels.cluster }} in a week
+          summary: More than 3 leader changes in {{ $labels.cluster }} in a week
           description: Check for GC pauses, CPU starvation, a slow disk or packet loss.
       - alert: ConcordLag
         expr: concord_raft_lag_seconds > 1
@@ -60,7 +60,7 @@ groups:
         expr: sum by (cluster, instance) (increase(concord_write_seconds_count{result="unknown"}[1h])) > 0
         labels: {severity: info}
         annotations:
-          summary: Writes of {{ $labels.instance }} have an unknown outcome
+          summary: Writes from {{ $labels.instance }} have an unknown outcome
           description: They may or may not have been applied. Check the operations that are not idempotent.
       - alert: ConcordMemoryNearlyFull
         expr: >-

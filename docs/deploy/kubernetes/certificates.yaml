@@ -14,7 +14,7 @@ spec:
   isCA: true
   commonName: concord-authority
   secretName: concord-authority
-  duration: 87600h # ten years: nodes that trust the old CA would reject a new one
+  duration: 87600h # ten years, because members and clients that trust this CA would reject a renewed one
   privateKey:
     algorithm: ECDSA
     size: 256

@@ -218,7 +218,7 @@ class ServerProcessIT {
     @Test
     @EnabledOnOs(OS.LINUX)
     @Tag("slow")
-    @Covers("Quick starts")
+    @Covers("Startup time")
     void serversStartFromACdsArchive() throws Exception {
         javaOptions = "-Xmx200m"; // other options turn the archive off
         Path folder = Path.of(CONCORD).resolveSibling("../cache").normalize();

@@ -251,8 +251,8 @@ final class SettingTable {
                     "The number of addresses to expect from `members.dns`. Addresses appear one by one"
                             + " during a deployment, so DNS alone cannot tell when the list is complete. If"
                             + " `members.voters` is a number, DNS may return more, or fewer once the cluster exists,"
-                            + " and a list that stays shorter for 30 s is used as it is: members without a directory"
-                            + " may bootstrap from it, and members with one only join.")
+                            + " and a list that is still shorter after 30 s is used anyway: `memory` members"
+                            + " may bootstrap from it, but `disk` and `fsync` members only join an existing cluster.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> MEMBERS_VOTERS = Setting.of(
@@ -355,7 +355,7 @@ final class SettingTable {
                     MemberSettings.DEFAULT_READ_LEASE,
                     "The duration of a read lease, during which a member serves linearizable reads from its"
                             + " own memory. The member renews it three times per lease period while serving reads. A"
-                            + " write waits until every lease holder has it. Each member uses its own setting; with"
+                            + " write waits until it has reached every lease holder. Each member uses its own setting; with"
                             + " more than 7 voters there are no leases. With `off`, reads contact a quorum. A client"
                             + " gets a lease for its near-cache entries from the member that it is connected to; with"
                             + " `off` on either side, it sends each linearizable read to a member.")
@@ -396,8 +396,8 @@ final class SettingTable {
                     SnapshotTriggers.DEFAULT.entries(),
                     "The number of applied log entries after which a snapshot is taken and the log is"
                             + " compacted. Whichever of the three snapshot limits is reached first triggers the"
-                            + " snapshot. A limit left at its default triggers only when the last snapshot and the log"
-                            + " together are twice as large as a new snapshot.")
+                            + " snapshot. A limit left at its default triggers one only if that halves what a restart"
+                            + " must read: the last snapshot plus the log.")
             .withTradeOffs(
                     "The node spends its time writing snapshots, each of which holds all entries.",
                     "The log grows, and a restart takes longer to replay it.")
@@ -408,8 +408,8 @@ final class SettingTable {
                     ValueType.size(64 * KB, 64 * GB),
                     SnapshotTriggers.DEFAULT.bytes(),
                     "The log growth after which a snapshot is taken. The log must also have grown by at"
-                            + " least the size of the last snapshot. If left at its default, it is deferred as"
-                            + " `snapshot.entries` is.")
+                            + " least the size of the last snapshot. At its default, the same condition applies as for"
+                            + " `snapshot.entries`.")
             .withTradeOffs(
                     "As for `snapshot.entries`.",
                     "The log fills the disk, or memory if the temporary directory is a tmpfs.")
@@ -420,7 +420,7 @@ final class SettingTable {
                     ValueType.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
                     SnapshotTriggers.DEFAULT.interval(),
                     "The time after which a snapshot is taken if anything was written since the last one."
-                            + " If left at its default, it is deferred as `snapshot.entries` is.")
+                            + " At its default, the same condition applies as for `snapshot.entries`.")
             .withTradeOffs(
                     "As for `snapshot.entries`.", "A node with few writes replays a longer log when it restarts.")
             .onlyFor(STORES);

@@ -29,9 +29,9 @@ final class SettingsReference {
 
             `manager.unwrap(ConcordCacheManager.class).describeSettings()` returns the effective values with their origins.
 
-            ## Roles
+            ## Node roles
 
-            Each setting below lists the roles that it applies to:
+            Each setting below lists the node roles that it applies to (they are unrelated to the roles in `access.file`):
 
             | role | description |
             |---|---|
@@ -40,7 +40,7 @@ final class SettingsReference {
             | server | `concord server` |
             | client | an application with `servers` |
 
-            A client rejects the node settings of members, and the other roles reject the node settings of clients. \
+            A client fails to start with a node setting that is only for members, and the other roles with one that is only for clients. \
             Other settings that do not apply to the role are ignored, as are those that lack a prerequisite, such as \
             `members.count` without `members.dns`. One warning at startup lists them with their origins. A value \
             that equals the default is neither rejected nor listed.
@@ -71,7 +71,7 @@ final class SettingsReference {
             environment variables, from system properties (`CONCORD_JAVA_OPTS`) and from options, in increasing \
             precedence: `--snapshot-entries 50000` is `snapshot.entries`. Without `members` it is a one-member cluster \
             at `listen`, by default 127.0.0.1:7800. With a `directory`, `durability` defaults to `disk`. \
-            It ignores client variables. It warns about them unless `CONCORD_SERVERS` names this server, in which \
+            It ignores environment variables that are only for clients, and warns about them unless `CONCORD_SERVERS` names this server, in which \
             case they are meant for commands that run beside it.
 
             The other commands take `servers`, `cluster.name`, `tls.…` and `token.…` from the same sources, and ignore \
@@ -119,7 +119,7 @@ final class SettingsReference {
             and the most specific key wins: the name, then the pattern with the most characters besides `*`, then the \
             default. The order of sources matters only for identical keys. These rules apply within one node; for \
             bounds and TTL, \
-            [servers, applications and commands have a precedence](operations.md#changing-a-cache).
+            see also the [precedence among servers, applications and commands](operations.md#changing-a-cache).
             """;
 
     private SettingsReference() {}
@@ -152,8 +152,12 @@ final class SettingsReference {
         line(out, "Default", written.isEmpty() ? "empty" : written);
         line(out, "Environment", "`" + variable + "`" + variableSuffix);
         line(out, "Option of `concord server`", ServerSettings.option(setting));
-        line(out, "Too low", setting.tooSmall());
-        line(out, "Too high", setting.tooLarge());
+        if (setting.type().unit().equals("word")) {
+            line(out, "Trade-off", (setting.tooSmall() + " " + setting.tooLarge()).strip());
+        } else {
+            line(out, "Too low", setting.tooSmall());
+            line(out, "Too high", setting.tooLarge());
+        }
         line(out, "Secret", setting.secret() ? "never shown" : "");
     }
 
