@@ -1,5 +1,11 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.node.NodeRegistry;
+import io.concordcache.raft.config.SettingsLoader;
+import io.concordcache.raft.settings.StoreSettings;
+import java.net.URI;
 import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests values and keys that exceed the limits of a single-node store. */
 class TooLargeTest {
+    private static final String STORE = "concord:local?cluster.name=too-large&limits.value=1KB&limits.key=200";
     private static final String LONG = "x".repeat(250);
 
     private final Databases database = new Databases();
@@ -47,7 +54,7 @@ class TooLargeTest {
                 "hibernate.cache.region.factory_class",
                 "concord",
                 "hibernate.cache.concord.uri",
-                "concord:local?cluster.name=too-large&limits.value=1KB&limits.key=200"));
+                STORE));
     }
 
     @AfterEach
@@ -94,5 +101,24 @@ class TooLargeTest {
             assertThat(session.bySimpleNaturalId(Order.class).load(LONG + "2").id)
                     .isEqualTo(2);
         });
+    }
+
+    @Test
+    void aKeyThatIsTooLargeLocksItsRegionAfterThatWasDestroyed() {
+        a.inTransaction(session -> session.persist(new Order(1, "short")));
+        URI uri = URI.create(STORE);
+        StoreSettings settings = SettingsLoader.ofThisProcess()
+                .load(uri, getClass().getClassLoader(), null)
+                .node();
+        try (NodeRegistry.Node node = NodeRegistry.open(uri, settings)) {
+            CacheStore store = node.store();
+            assertThat(store.caches()).isNotEmpty();
+            a.inTransaction(session -> {
+                session.find(Order.class, 1L).number = LONG;
+                store.caches().forEach(region -> store.execute(new Command.DestroyCache(region.id())));
+            });
+        }
+        assertThat(a.<String>fromSession(session -> session.find(Order.class, 1L).number))
+                .isEqualTo(LONG);
     }
 }

@@ -1,5 +1,13 @@
 package io.concordcache.hibernate;
 
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.sql.DriverManager;
+import java.sql.Connection;
+import javax.sql.DataSource;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -267,6 +275,41 @@ class UnavailableTest {
         assertThatThrownBy(() -> database.open(without))
                 .hasStackTraceContaining("on-unavailable=outbox needs its table")
                 .hasStackTraceContaining("CONCORD_OUTBOX");
+    }
+
+    /** PostgreSQL refuses every further statement on a connection until its failed transaction is rolled back. */
+    @Test
+    void aFailedOutboxStatementIsRolledBack() {
+        open(Map.of());
+        List<String> calls = new CopyOnWriteArrayList<>();
+        Map<String, Object> without = settings(store, OUTBOX);
+        without.put("hibernate.hbm2ddl.auto", "none");
+        without.put("hibernate.connection.datasource", recordingDataSource(calls));
+        assertThatThrownBy(() -> database.open(without)).hasStackTraceContaining("needs its table");
+        assertThat(calls.subList(calls.lastIndexOf("prepareStatement"), calls.size()))
+                .containsSubsequence("rollback", "close");
+    }
+
+    /** Returns a data source without auto-commit that records the methods called on its connections. */
+    private DataSource recordingDataSource(List<String> calls) {
+        return proxy(DataSource.class, (source, getConnection, none) -> {
+            Connection connection = DriverManager.getConnection(database.url());
+            connection.setAutoCommit(false);
+            return proxy(Connection.class, (recorder, method, arguments) -> {
+                calls.add(method.getName());
+                try {
+                    return method.invoke(connection, arguments);
+                } catch (InvocationTargetException e) {
+                    throw e.getCause();
+                }
+            });
+        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        InvocationHandler named = (proxy, method, arguments) ->
+                method.getDeclaringClass() == Object.class ? method.invoke(handler, arguments) : handler.invoke(proxy, method, arguments);
+        return type.cast(Proxy.newProxyInstance(UnavailableTest.class.getClassLoader(), new Class<?>[] {type}, named));
     }
 
     /** Uses the DDL from the manual. */

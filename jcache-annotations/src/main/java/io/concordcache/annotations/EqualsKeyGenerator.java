@@ -13,9 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Generates keys from any serializable parameters, compared with {@code Arrays.deepEquals}. Specify it as
- * {@code cacheKeyGenerator} when parameters implement {@code equals} but have no stable text form. Use it only with
- * providers that compare keys by {@code equals}: providers that compare serialized bytes, including Concord, may not
- * find such a key again. Thread-safe.
+ * {@code cacheKeyGenerator} when parameters implement {@code equals} but have no stable text form. A provider that
+ * compares serialized keys, as Concord does, misses if equal parameters differ in a serialized field. Thread-safe.
  */
 public final class EqualsKeyGenerator implements CacheKeyGenerator {
     /** Creates a generator, which is stateless. */

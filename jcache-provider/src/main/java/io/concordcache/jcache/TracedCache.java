@@ -15,7 +15,7 @@ import javax.cache.processor.EntryProcessorResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache that records a span for each call, except for near-cache hits. Iterators are traced only through their store
+ * A cache that records a span for each call, except for near-cache hits of {@code get(key)}. Iterators are traced only through their store
  * requests.
  */
 final class TracedCache<K, V> extends ConcordCache<K, V> {

@@ -48,12 +48,10 @@ final class WeakSubscriptions {
 
         /** Moves the subscription to the recreated cache, and notifies the listener that it has missed changes. */
         synchronized void resubscribe(long cacheId) {
-            if (closed) {
-                return;
+            if (closed || subscription == null) {
+                return; // if it has not started yet, it will read the new id
             }
-            if (subscription != null) {
-                subscription.close();
-            }
+            subscription.close();
             try {
                 subscription = store.subscribe(cacheId, new WeakListener(this));
                 listener.missed();
@@ -131,8 +129,13 @@ final class WeakSubscriptions {
     /** @param cacheId supplies the current id of the cache */
     Subscription subscribe(LongSupplier cacheId, ChangeListener listener) {
         HeldListener held = new HeldListener(listener);
-        held.start(cacheId);
-        listeners.add(held);
+        listeners.add(held); // before the id is read, so that a concurrent recreation finds the listener
+        try {
+            held.start(cacheId);
+        } catch (RuntimeException e) {
+            held.close();
+            throw e;
+        }
         return held;
     }
 

@@ -1,5 +1,6 @@
 package io.concordcache.jcache;
 
+import io.concordcache.jcache.operation.DeadlockAwareLock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -134,7 +135,7 @@ abstract class RolesFixture {
             await().pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(2))
                     .until(() -> Arrays.stream(thread.getStackTrace())
-                            .anyMatch(frame -> frame.getClassName().endsWith(".Turn")));
+                            .anyMatch(frame -> frame.getClassName().equals(DeadlockAwareLock.class.getName())));
             return this;
         }
     }

@@ -221,6 +221,15 @@ public final class JdbcOutbox implements Outbox {
                 connection.commit();
             }
             return result;
+        } catch (SQLException | RuntimeException e) {
+            try {
+                if (!connection.getAutoCommit()) {
+                    connection.rollback();
+                }
+            } catch (SQLException also) {
+                e.addSuppressed(also);
+            }
+            throw e;
         } finally {
             access.releaseConnection(connection);
         }

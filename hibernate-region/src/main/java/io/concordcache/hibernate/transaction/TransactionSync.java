@@ -316,13 +316,10 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     }
 
     private void acquire(LockId id, Collection<LockTarget> places, Set<RegionHandle> all) {
-        StoreConnection.LockResult locked = store.lock(command(id, places, all));
-        if (locked == StoreConnection.LockResult.TOO_LARGE) {
-            locked = lockWholeRegions(id, places, regions(places, all));
-        }
+        StoreConnection.LockResult locked = tryLock(id, places, all);
         if (locked == StoreConnection.LockResult.NO_REGION) {
             regions(places, all).forEach(RegionHandle::reopen);
-            locked = store.lock(command(id, places, all));
+            locked = tryLock(id, places, all);
         }
         switch (locked) {
             case YES -> {}
@@ -335,6 +332,13 @@ public final class TransactionSync implements CacheTransactionSynchronization {
                                 .map(RegionHandle::getName)
                                 .toList());
         }
+    }
+
+    private StoreConnection.LockResult tryLock(LockId id, Collection<LockTarget> places, Set<RegionHandle> all) {
+        StoreConnection.LockResult locked = store.lock(command(id, places, all));
+        return locked == StoreConnection.LockResult.TOO_LARGE
+                ? lockWholeRegions(id, places, regions(places, all))
+                : locked;
     }
 
     /**

@@ -145,7 +145,7 @@ public final class EventDispatcher<K, V> {
                 @Override
                 public void missed() {
                     LOG.warn(
-                            "the listeners of cache '{}' may have missed changes: this node was partitioned, or lagged so far behind that it installed a snapshot",
+                            "the listeners of cache '{}' may have missed changes: this node reconnected or installed a snapshot, or the cache was recreated",
                             source.getName());
                 }
             });

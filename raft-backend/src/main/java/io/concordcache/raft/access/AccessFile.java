@@ -27,7 +27,7 @@ import org.slf4j.Logger;
  * <pre>
  * certificate  app.example   read,write   orders-*   # a comment
  * token        nightly-job   read         "price list"
- * sha256       nightly-job   5e884898da28047151d0e56f8dc6292773603d0d6aabbdd62a11ef721d1542d8
+ * sha256       nightly-job   1ecba9d13cfab962155c4fa2539820844a0daf19b8f7ed3dc020d7a1196b2774
  * </pre>
  *
  * <p>Cache names may contain commas, spaces and {@code #}. A pattern that looks like a list is therefore taken literally, with a

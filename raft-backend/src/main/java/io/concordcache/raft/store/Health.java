@@ -162,7 +162,7 @@ public record Health(
             if (other != null) {
                 return cause + "; " + other;
             }
-            return status.leader() == null ? cause + "; perhaps one is being elected" : cause;
+            return status.leader() == null ? cause + "; an election may be in progress" : cause;
         }
         if (own != null && !follows(own)) {
             return own.role() == Role.JOINING

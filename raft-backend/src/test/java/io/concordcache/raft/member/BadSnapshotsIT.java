@@ -142,11 +142,13 @@ class BadSnapshotsIT extends FilesFixture {
         byte[] good = Files.readAllBytes(whole);
         Files.write(whole.resolveSibling("snapshot.9_999999"), Arrays.copyOf(good, good.length / 2)); // has no .md5
         Files.write(whole.resolveSibling("snapshot.9_999999.tmp"), Arrays.copyOf(good, good.length / 2));
+        Path fetched = Files.write(whole.resolveSibling("fetched.tmp"), good); // of a failed repair
         Path received = brokenTransfer(whole);
         try (MemberStore store = MemberStore.start(alone(50))) {
             assertFilled(store, ENTRIES);
         }
         assertThat(whole.resolveSibling("snapshot.9_999999.tmp")).doesNotExist();
+        assertThat(fetched).doesNotExist();
         assertThat(received).doesNotExist();
     }
 

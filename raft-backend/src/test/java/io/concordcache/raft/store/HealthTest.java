@@ -80,7 +80,7 @@ class HealthTest {
                         -1,
                         false,
                         null,
-                        "no leader is known; perhaps one is being elected"));
+                        "no leader is known; an election may be in progress"));
     }
 
     @Test

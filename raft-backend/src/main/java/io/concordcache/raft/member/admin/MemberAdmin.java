@@ -431,7 +431,7 @@ public final class MemberAdmin implements ClusterAdmin {
     private void forward(Request request, Duration timeout) {
         Member leader = replica.member().leader();
         if (leader == null || leader.equals(cluster.self())) {
-            throw new StoreUnavailableException("not done: no leader is known; perhaps one is being elected");
+            throw new StoreUnavailableException("not done: no leader is known; an election may be in progress");
         }
         call(leader, request, timeout);
     }

@@ -43,7 +43,7 @@ public final class GroupDirectory {
             PrivateFiles.restrict(root);
         }
         Files.createDirectories(snapshots);
-        deleteAll(snapshots, "snapshot.*.tmp", null);
+        deleteAll(snapshots, "*.tmp", null);
         deleteAll(received, "*", null);
         DurableFiles.syncTree(snapshots);
         DurableFiles.syncDirectory(current);

@@ -1,0 +1,44 @@
+package io.concordcache.jcache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.local.LocalStore;
+import io.concordcache.raft.store.CacheStore;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+class WeakSubscriptionsTest {
+    @Test
+    void aListenerThatSubscribesWhileTheCacheIsRecreatedFollowsIt() throws InterruptedException {
+        try (LocalStore store = new LocalStore(System::currentTimeMillis)) {
+            long lost = create(store, "lost");
+            long recreated = create(store, "recreated");
+            WeakSubscriptions subscriptions = new WeakSubscriptions(store, "c");
+            Thread recreation = new Thread(() -> subscriptions.resubscribeAll(recreated));
+            List<Change.Kind> events = new CopyOnWriteArrayList<>();
+
+            CacheStore.Subscription subscription = subscriptions.subscribe(
+                    () -> {
+                        recreation.start();
+                        await().until(() -> !recreation.isAlive() || recreation.getState() == Thread.State.BLOCKED);
+                        return lost;
+                    },
+                    change -> events.add(change.kind()));
+            recreation.join();
+            store.execute(new Command.DestroyCache(recreated));
+
+            assertThat(events).containsExactly(Change.Kind.DESTROYED);
+            subscription.close();
+        }
+    }
+
+    private static long create(CacheStore store, String name) {
+        return store.execute(new Command.CreateCache(CacheDefinition.named(name)))
+                .afterVersion();
+    }
+}
