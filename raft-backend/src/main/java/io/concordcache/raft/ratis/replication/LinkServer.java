@@ -1,5 +1,6 @@
 package io.concordcache.raft.ratis.replication;
 
+import java.nio.channels.ClosedChannelException;
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Causes;
@@ -203,7 +204,9 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
                     REFUSED.warn(
                             "refused a connection from {}: {}",
                             channel.socket().getRemoteSocketAddress(),
-                            String.valueOf(e.getMessage()));
+                            e instanceof ClosedChannelException
+                                    ? "no handshake within " + Handshake.MILLIS + " ms"
+                                    : String.valueOf(e.getMessage()));
                     close(channel);
                 } finally {
                     handshakes.decrementAndGet();
