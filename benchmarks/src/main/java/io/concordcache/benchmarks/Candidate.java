@@ -20,7 +20,7 @@ public enum Candidate {
             "concord-jcache-provider-",
             Kind.RAFT,
             Reads.LATEST,
-            "JCache, linearizable; durability disk in clusters, memory alone"),
+            "JCache, linearizable; durability disk in clusters, memory on a single node"),
     HAZELCAST(
             "hazelcast",
             "Hazelcast",
@@ -74,7 +74,7 @@ public enum Candidate {
             "caffeine-",
             Kind.LOCAL,
             Reads.LATEST,
-            "JCache of one JVM, copies"),
+            "single-JVM JCache, store by value"),
     CAFFEINE_REFERENCE(
             "caffeine-reference",
             "Caffeine by reference",
@@ -83,7 +83,7 @@ public enum Candidate {
             "caffeine-",
             Kind.LOCAL,
             Reads.LATEST,
-            "JCache of one JVM, no copies"),
+            "single-JVM JCache, store by reference"),
     EHCACHE(
             "ehcache",
             "Ehcache by value",
@@ -92,7 +92,7 @@ public enum Candidate {
             "ehcache-",
             Kind.LOCAL,
             Reads.LATEST,
-            "JCache of one JVM, copies"),
+            "single-JVM JCache, store by value"),
     CACHE2K(
             "cache2k",
             "cache2k by value",
@@ -101,7 +101,7 @@ public enum Candidate {
             "cache2k-jcache-",
             Kind.LOCAL,
             Reads.LATEST,
-            "JCache of one JVM, copies"),
+            "single-JVM JCache, store by value"),
     MAP(
             "map",
             "ConcurrentHashMap",
@@ -110,7 +110,7 @@ public enum Candidate {
             "",
             Kind.LOCAL,
             Reads.LATEST,
-            "of the JDK, values as byte arrays; for the heap");
+            "JDK map with byte array values; the heap baseline");
 
     /** The topology of a system. */
     enum Kind {

@@ -34,7 +34,7 @@ final class Costs {
             for (int members : MEMBERS) {
                 try (Cluster cluster = Cluster.start(launcher, system, members, "1g")) {
                     all.addAll(measure(cluster));
-                    progress.accept(all.get(all.size() - 1).row() + " is measured");
+                    progress.accept(all.get(all.size() - 1).row() + ": measured");
                 }
             }
         }

@@ -41,12 +41,12 @@ final class Fresh {
      */
     List<Figure> run(boolean busyToo) throws FailedException, InterruptedException, IOException {
         List<Figure> figures = new ArrayList<>(figures(measure(), seconds, ""));
-        progress.accept("servers that have just started are measured");
+        progress.accept("measuring newly started servers");
         if (busyToo) {
             try (Busy unused = new Busy()) {
                 figures.addAll(figures(measure(), seconds, ", busy machine"));
             }
-            progress.accept("servers that have just started on a busy machine are measured");
+            progress.accept("measuring newly started servers on a busy machine");
         }
         return figures;
     }

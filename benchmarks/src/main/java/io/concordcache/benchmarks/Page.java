@@ -46,7 +46,7 @@ final class Page {
     static String written(String page, Map<String, Sheet> sheets) {
         for (String name : sheets.keySet()) {
             if (!page.contains("<!-- figures: " + name + " -->\n")) {
-                throw new IllegalArgumentException("the page has no place for the figures '" + name + "'");
+                throw new IllegalArgumentException("the page has no marker for the figures '" + name + "'");
             }
         }
         return TABLE.matcher(page)

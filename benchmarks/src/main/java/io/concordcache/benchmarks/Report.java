@@ -75,16 +75,16 @@ final class Report {
         blocks.add(new Text("Measured on %s: %s, %s.".formatted(setup.date(), setup.machine(), setup.jdk())));
         blocks.add(
                 new Text(
-                        "Members are JVMs of their own on this one machine; keys are Strings of 16 characters, values"
-                                + " of 100 bytes, 10,000 of them, unless it says otherwise. Medians of %d rounds of %s s each, after %s s"
+                        "Members are separate JVMs on one machine. Unless noted, there are 10,000 entries with 16-character"
+                                + " String keys and 100-byte values. Medians of %d rounds of %s s each, after %s s"
                                         .formatted(
                                                 setup.rounds(),
                                                 Figures.plain(setup.seconds()),
                                                 Figures.plain(setup.warmUp()))
-                                + " of each load as warm-up. In each round the systems take turns at each load, all of them up."));
+                                + " of warm-up per workload. All systems stay up, and run each workload in turn in each round."));
         blocks.add(new Code(setup.command()));
         blocks.add(new Table(
-                List.of("system", "version", "how"),
+                List.of("system", "version", "configuration"),
                 results.systems().stream()
                         .map(system -> List.of(
                                 system.candidate().title(),
@@ -122,16 +122,16 @@ final class Report {
                 "get hit, 1 thread: latency",
                 main.and(one).and(series -> series.work() == Work.GET && series.valueBytes() == Step.VALUE_BYTES)));
         charts.add(latencies("put, 1 thread: latency", main.and(one).and(put)));
-        charts.add(against("put per second against threads", "threads", main.and(put), Series::threads, Report::log2));
+        charts.add(against("puts per second by thread count", "threads", main.and(put), Series::threads, Report::log2));
         charts.add(against(
-                "put per second, 1 thread, against members",
+                "puts per second, 1 thread, by cluster size",
                 "members",
                 one.and(put).and(series -> !series.candidate().isLocal()),
                 Series::members,
                 x -> x));
         for (Work work : List.of(Work.GET, Work.PUT)) {
             charts.add(against(
-                    work.name().toLowerCase(Locale.ROOT) + " per second, 1 thread, against the size of the value",
+                    work.name().toLowerCase(Locale.ROOT) + "s per second, 1 thread, by value size",
                     "bytes",
                     main.and(one).and(series -> series.work() == work),
                     Series::valueBytes,
@@ -174,7 +174,7 @@ final class Report {
             }
             lines.add(line(series, points));
         });
-        return new Chart(title, "so many take no longer", ticks, Figures::time, lines);
+        return new Chart(title, "percentile", ticks, Figures::time, lines);
     }
 
     private static double rarity(double percentile) {
@@ -220,8 +220,8 @@ final class Report {
 
     private void figures() {
         blocks.add(new Heading(2, "Figures"));
-        blocks.add(new Text("Gets below 5 µs are timed by the thousand; their percentiles are those of the means of a"
-                + " thousand. The spread is that of the rounds. Throughput of putAll counts entries."));
+        blocks.add(new Text("Gets below 5 µs are timed in batches of 1,000, so their percentiles are those of the batch"
+                + " means. The spread is the range over the rounds. Throughput of putAll counts entries."));
         groups().forEach((title, group) -> {
             blocks.add(new Heading(3, title));
             blocks.add(new Table(
@@ -275,9 +275,9 @@ final class Report {
         }
         blocks.add(new Heading(2, "Heap"));
         blocks.add(
-                new Text("One member, unbounded cache, heap in use after collections, less that before the entries."));
+                new Text("One member with an unbounded cache: heap in use after GC, minus that of the empty cache."));
         blocks.add(new Table(
-                List.of("system", "entries", "bytes for each", "beyond the payload of " + Results.Heap.PAYLOAD),
+                List.of("system", "entries", "bytes per entry", "overhead over a payload of " + Results.Heap.PAYLOAD),
                 results.heaps().stream()
                         .map(heap -> List.of(
                                 heap.candidate().title(),
@@ -291,9 +291,9 @@ final class Report {
         if (results.pauses().isEmpty()) {
             return;
         }
-        blocks.add(new Heading(2, "Pauses of the collector"));
+        blocks.add(new Heading(2, "GC pauses"));
         blocks.add(new Text(
-                "G1, while 64 threads put on one member; the pauses of all members of a system, of all rounds."));
+                "G1, while 64 threads put on one member; includes all members of a system and all rounds."));
         Map<String, List<Results.Pauses>> groups = results.pauses().stream()
                 .collect(Collectors.groupingBy(
                         pauses -> pauses.candidate().title() + "|" + pauses.members(),

@@ -91,7 +91,7 @@ public record Sheet(String date, String machine, String command, List<Figure> fi
     static Sheet ofText(String text) {
         List<String> lines = text.lines().toList();
         if (lines.size() < 4 || !lines.get(3).equals(HEAD)) {
-            throw new IllegalArgumentException("no file of figures: its fourth line is not '" + HEAD + "'");
+            throw new IllegalArgumentException("invalid figures file: its fourth line is not '" + HEAD + "'");
         }
         List<String> about = lines.stream()
                 .limit(3)
@@ -101,7 +101,7 @@ public record Sheet(String date, String machine, String command, List<Figure> fi
         for (String line : lines.subList(4, lines.size())) {
             String[] parts = line.split("\t", -1);
             if (parts.length != 4) {
-                throw new IllegalArgumentException("not row, column, value and unit: " + line);
+                throw new IllegalArgumentException("expected row, column, value and unit: " + line);
             }
             figures.add(new Figure(parts[0], parts[1], Double.parseDouble(parts[2]), Unit.of(parts[3])));
         }

@@ -38,7 +38,7 @@ final class Stalls {
                 try (Cluster cluster = Cluster.start(launcher, Candidate.CONCORD, members, "1g", arguments)) {
                     for (int threads : THREADS) {
                         List<Figure> figures = measure(cluster, durability, threads);
-                        progress.accept(figures.get(0).row() + " is measured");
+                        progress.accept(figures.get(0).row() + ": measured");
                         all.addAll(figures);
                     }
                 }

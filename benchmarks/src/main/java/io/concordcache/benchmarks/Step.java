@@ -107,9 +107,9 @@ record Step(Work work, ValueType type, int valueBytes, int threads, Where where)
             case GET_NEXT -> "get of a key that was not read before";
             case MIXED -> "99 % gets, 1 % puts, on each member";
             case PUT -> "put";
-            case PUT_UNREAD -> "put of a key that nobody reads";
+            case PUT_UNREAD -> "put of a key that is never read";
             case PUT_ALL -> "putAll of " + Work.BATCH;
-            case TAKE, TAKE_TOGETHER -> "token of one bucket";
+            case TAKE, TAKE_TOGETHER -> "take a token from one bucket";
         };
         return what + ", " + threads + (threads == 1 ? " thread" : " threads")
                 + (valueBytes == VALUE_BYTES ? "" : ", " + (valueBytes >> 10) + " KB");

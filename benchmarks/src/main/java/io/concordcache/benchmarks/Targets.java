@@ -70,7 +70,7 @@ final class Targets {
         }
         Series mixed = ours(Work.MIXED, ValueType.STRING, Place.ALL, 2);
         rate("99 % gets, 2 threads on each member", mixed, PEERS, RatioBound.atLeast(5));
-        rate("the same, against peers whose gets see the latest put", mixed, PEERS_OF_LATEST, RatioBound.atLeast(5));
+        rate("the same, vs. peers whose gets see the latest put", mixed, PEERS_OF_LATEST, RatioBound.atLeast(5));
         for (Place place : List.of(Place.LEADER, Place.FOLLOWER)) {
             String on = ", on the " + place;
             Series put = ours(Work.PUT, ValueType.STRING, place, 1);
@@ -183,8 +183,8 @@ final class Targets {
         Series many = new Series(Candidate.CONCORD, Work.PUT, ValueType.STRING, Place.LEADER, 1, 64, Step.VALUE_BYTES);
         OptionalDouble p50 = results.median(put, Sample::p50);
         OptionalDouble perSecond = results.median(many, Sample::perSecond);
-        absolute("one member alone: put, p50", p50, Figures::time, "≤ 40 µs", nanos -> nanos <= 40_000);
-        absolute("one member alone: put, 64 threads", perSecond, Figures::rate, "≥ 200,000/s", rate -> rate >= 200_000);
+        absolute("single node: put, p50", p50, Figures::time, "≤ 40 µs", nanos -> nanos <= 40_000);
+        absolute("single node: put, 64 threads", perSecond, Figures::rate, "≥ 200,000/s", rate -> rate >= 200_000);
     }
 
     private void absolute(
@@ -208,7 +208,7 @@ final class Targets {
         }
         double ratio = seven.getAsDouble() / three.getAsDouble();
         rows.add(new Row(
-                "put, p50: 7 members against 3",
+                "put, p50: 7 members vs. 3",
                 Figures.time(seven.getAsDouble()),
                 "3 members " + Figures.time(three.getAsDouble()),
                 Figures.digits(ratio) + "×",
@@ -227,7 +227,7 @@ final class Targets {
                     .findFirst();
             Optional<Peer> peer = heap(PEERS, entries).map(heap -> new Peer(heap.candidate(), heap.bytesPerEntry()));
             compare(
-                    "heap of an entry, %,d of them".formatted(entries),
+                    "heap per entry, %,d entries".formatted(entries),
                     ours,
                     peer,
                     bytes -> Figures.whole(bytes) + " B",

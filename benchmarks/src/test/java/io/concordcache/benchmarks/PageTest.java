@@ -66,7 +66,7 @@ class PageTest {
     @Test
     void noFiguresAreLostOrMissing() {
         assertThatThrownBy(() -> Page.written("", Map.of("puts", PUTS)))
-                .hasMessage("the page has no place for the figures 'puts'");
+                .hasMessage("the page has no marker for the figures 'puts'");
         assertThatThrownBy(() -> Page.written(between("puts", ""), Map.of())).hasMessage("there are no figures 'puts'");
     }
 
@@ -74,9 +74,9 @@ class PageTest {
     void fileKeepsFourDigits() {
         assertThat(PUTS.toText()).contains("# 2 cores\n", "1 member\tmedian\t73510\tns\n");
         assertThat(Sheet.ofText(PUTS.toText()).toText()).isEqualTo(PUTS.toText());
-        assertThatThrownBy(() -> Sheet.ofText("")).hasMessageStartingWith("no file of figures");
+        assertThatThrownBy(() -> Sheet.ofText("")).hasMessageStartingWith("invalid figures file");
         assertThatThrownBy(() -> Sheet.ofText(PUTS.toText() + "puts\n"))
-                .hasMessage("not row, column, value and unit: puts");
+                .hasMessage("expected row, column, value and unit: puts");
     }
 
     private static Results results() throws IOException {

@@ -58,7 +58,7 @@ class ReportTest {
         Targets.Row best = row("99 % gets, 2 threads on each member", "Infinispan");
         assertThat(best.ratio()).isEqualTo("2.00×");
         assertThat(best.isMet()).isFalse();
-        Targets.Row latest = row("the same, against peers whose gets see the latest put", "Hazelcast");
+        Targets.Row latest = row("the same, vs. peers whose gets see the latest put", "Hazelcast");
         assertThat(latest.ratio()).isEqualTo("10.0×");
         assertThat(latest.isMet()).isTrue();
     }
@@ -72,7 +72,7 @@ class ReportTest {
 
     @Test
     void heapIsComparedWithPeersOnly() {
-        assertThat(row("heap of an entry, 1,000,000 of them", "Hazelcast 300 B").ratio())
+        assertThat(row("heap per entry, 1,000,000 entries", "Hazelcast 300 B").ratio())
                 .isEqualTo("0.90×");
     }
 
@@ -96,7 +96,7 @@ class ReportTest {
                 .contains("<td>not run: no redis-server</td>")
                 .contains("prefers-color-scheme: dark")
                 .contains("<figcaption>get hit, 1 thread: latency</figcaption>")
-                .contains("<figcaption>put per second against threads</figcaption>")
+                .contains("<figcaption>puts per second by thread count</figcaption>")
                 .doesNotContainPattern(Pattern.compile("https?://|<script|<link"))
                 .doesNotContain("NaN");
         assertThat(page.split("<svg", -1)).hasSameSizeAs(page.split("</svg>", -1));

@@ -26,7 +26,7 @@ final class FileCorruptor {
     static String tear(Path data, double strength) throws IOException {
         Path file = newest(data, "log_inprogress_.*|log_\\d+-\\d+");
         if (file == null) {
-            return "there was no log";
+            return "no log to truncate";
         }
         try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "rw")) {
             long end = writtenEnd(log);
@@ -48,7 +48,7 @@ final class FileCorruptor {
 
     private static String flip(Path file, double strength, int within) throws IOException {
         if (file == null) {
-            return "there was none";
+            return "no file to corrupt";
         }
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
             long end = writtenEnd(bytes);

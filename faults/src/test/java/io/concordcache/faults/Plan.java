@@ -31,7 +31,7 @@ final class Plan implements Iterator<Fault> {
      */
     Plan(long seed, List<Fault.Kind> kinds, long longestMillis, long longestStopMillis) {
         if (kinds.isEmpty()) {
-            throw new IllegalArgumentException("a plan needs kinds of faults");
+            throw new IllegalArgumentException("a plan needs at least one fault kind");
         }
         this.random = new Random(seed);
         this.kinds = List.copyOf(kinds);

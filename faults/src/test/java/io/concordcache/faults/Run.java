@@ -192,7 +192,7 @@ final class Run {
         if (settings.applications > 0
                 && anomalies.isEmpty()
                 && (transactions.reads() == 0 || transactions.committed() == 0)) {
-            wrong("wrong", "hibernate", "the applications did nothing: " + transactions);
+            wrong("wrong", "hibernate", "the applications made no progress: " + transactions);
         }
     }
 

@@ -145,13 +145,13 @@ final class Upgrade {
         String last = members.get(count - 1);
         lead(last);
         lag(first, false);
-        step(first + " runs this release, and installed a snapshot from " + last + ", which runs the other");
+        step(first + " runs this release, and installed a snapshot from " + last + ", which runs the other release");
         lead(first);
         step(first + " leads members of the previous release");
         checkFinalizeIsRefused();
         commandLines();
         lag(last, true);
-        step(last + " runs the previous release, and installed a snapshot from " + first + ", which runs the other");
+        step(last + " runs the previous release, and installed a snapshot from " + first + ", which runs the other release");
         restart(first, true, false);
         step(first + " was rolled back, with data written by this release");
         restart(first, false, true);
@@ -415,7 +415,7 @@ final class Upgrade {
             concord(release, "put", cache + release, "key", release);
             String found = concord(release, "get", cache + release, "key");
             if (!found.contains(release)) {
-                wrong("concord of the " + release + " release gets " + found);
+                wrong("the " + release + " release's CLI returned " + found);
             }
             concord(release, "cache", "list");
             concord(release, "snapshot");
@@ -425,7 +425,7 @@ final class Upgrade {
         backups.values()
                 .forEach(backup -> commands.keySet().forEach(release -> {
                     if (!concord(release, "restore", backup, "--check").contains(cache)) {
-                        wrong("concord of the " + release + " release does not find the caches in " + backup);
+                        wrong("the " + release + " release's CLI did not find the caches in " + backup);
                     }
                 }));
     }
@@ -434,7 +434,7 @@ final class Upgrade {
         try {
             return Commands.run(commandLine(release, words));
         } catch (IllegalStateException e) {
-            wrong("concord of the " + release + " release: " + e.getMessage());
+            wrong("the " + release + " release's CLI failed: " + e.getMessage());
             return "";
         }
     }

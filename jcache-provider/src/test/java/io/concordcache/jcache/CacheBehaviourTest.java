@@ -344,7 +344,7 @@ class CacheBehaviourTest extends JCacheFixture {
     }
 
     @Test
-    @DisplayName("Row 43: a typing error in the URI of a cache manager")
+    @DisplayName("Row 43: a typo in a cache manager's URI")
     void aWrongSettingIsACacheException() {
         assertThatThrownBy(() -> manager("concord:local?durabilty=disk"))
                 .isInstanceOf(CacheException.class)
@@ -418,7 +418,7 @@ class CacheBehaviourTest extends JCacheFixture {
     }
 
     @Test
-    @DisplayName("Rows 11 to 13 and 18: what cannot be stored")
+    @DisplayName("Rows 11 to 13 and 18: keys and values that cannot be stored")
     void unstorableValuesAreRejectedWithoutDataLoss() {
         Cache<Object, Object> cache = manager.createCache(name, new MutableConfiguration<>());
         cache.put("k", "v");
@@ -445,7 +445,7 @@ class CacheBehaviourTest extends JCacheFixture {
     }
 
     @Test
-    @DisplayName("Row 14: a hundred thousand entries at once are one change")
+    @DisplayName("Row 14: a bulk write of 100,000 entries is atomic")
     void aHundredThousandEntriesAtOnceAreOneChange() {
         Cache<String, Integer> cache = create(types().unbounded());
         Map<String, Integer> many = new HashMap<>();

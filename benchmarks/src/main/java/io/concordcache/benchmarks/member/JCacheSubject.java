@@ -16,6 +16,6 @@ public interface JCacheSubject extends Subject {
      * @throws UnsupportedOperationException if the system has no such call
      */
     default Consumer<String> beginLoad(Cache<String, String> cache, String key) {
-        throw new UnsupportedOperationException("no guarded loads");
+        throw new UnsupportedOperationException("this system does not support guarded loads");
     }
 }

@@ -48,7 +48,7 @@ final class Flood {
         written.addAndGet((long) size * entries.size());
         cache.getAll(entries.keySet()).forEach((key, value) -> {
             if (!Arrays.equals(value, entries.get(key))) {
-                throw new AssertionError("a wrong value for " + key);
+                throw new AssertionError("wrong value for " + key);
             }
         });
     }

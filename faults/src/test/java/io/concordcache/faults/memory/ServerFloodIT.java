@@ -92,7 +92,7 @@ class ServerFloodIT {
                 long rejoined = flood.written();
                 await().until(() -> flood.written() > Math.max(10 * HEAP, rejoined + HEAP) || ended.get());
                 System.out.printf(
-                        "%d MB in %d s; failed batches: %d before the kill, %d in all; term %d before the kill, %d in the end%n",
+                        "%d MB in %d s; failed batches: %d before the kill, %d in all; term %d before the kill, %d at the end%n",
                         flood.written() >> 20,
                         Duration.ofNanos(System.nanoTime() - start).toSeconds(),
                         failedBefore,

@@ -138,7 +138,7 @@ final class ClusterRun {
         while (!Remedy.ADD.isNamedIn(server.output())) {
             if (System.nanoTime() - began > Triage.BOUND_NANOS) {
                 throw new Violation.Found(
-                        Invariant.PROGRESS, server.name() + " does not ask to be added: " + server.outputTail());
+                        Invariant.PROGRESS, server.name() + " did not request to be added: " + server.outputTail());
             }
             Thread.sleep(POLL_MILLIS);
         }

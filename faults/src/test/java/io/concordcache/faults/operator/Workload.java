@@ -50,7 +50,7 @@ final class Workload {
     private Probe probe(Server server, String key) {
         long began = System.nanoTime();
         Reply health = server.admin().get("/health/ready");
-        String problem = health.status() > 0 ? health.text("lastError") : "no answer; log: " + server.outputTail();
+        String problem = health.status() > 0 ? health.text("lastError") : "no response; log: " + server.outputTail();
         Probe probe = new Probe(server.name(), began, health.isOk(), read(server, key), problem);
         probes.add(probe);
         latest.put(server, probe);
@@ -65,7 +65,7 @@ final class Workload {
         }
         return probe != null && probe.beganNanos() - sinceNanos >= 0
                 ? probe
-                : new Probe(server.name(), sinceNanos, false, false, "no answer yet");
+                : new Probe(server.name(), sinceNanos, false, false, "no response yet");
     }
 
     boolean createCache(Server server) {

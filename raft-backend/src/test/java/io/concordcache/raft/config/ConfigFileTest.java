@@ -96,7 +96,7 @@ class ConfigFileTest {
 
     @ParameterizedTest
     @MethodSource
-    @DisplayName("Rows 42 and 43: tags, anchors, typing errors and what else is no configuration")
+    @DisplayName("Rows 42 and 43: tags, anchors, typos and other invalid configuration")
     void reportsErrorsWithTheirPosition(String yaml, String message) {
         assertThatThrownBy(() -> parse(yaml))
                 .isInstanceOf(ConfigurationException.class)
@@ -111,7 +111,7 @@ class ConfigFileTest {
     }
 
     @Test
-    @DisplayName("Row 42: a file too large to be a configuration")
+    @DisplayName("Row 42: an oversized configuration file")
     void rejectsAnOversizedFile() {
         assertThatThrownBy(() -> ConfigFile.parse("concord.yaml", new byte[(1 << 20) + 1]))
                 .isInstanceOf(ConfigurationException.class)
@@ -119,7 +119,7 @@ class ConfigFileTest {
     }
 
     @Test
-    @DisplayName("Row 42: nesting without end")
+    @DisplayName("Row 42: excessive nesting")
     void survivesDeepNesting() {
         assertThatThrownBy(() -> parse("x: " + "[".repeat(500_000))).isInstanceOf(ConfigurationException.class);
         assertThatThrownBy(() -> parse("{a: ".repeat(100_000))).isInstanceOf(ConfigurationException.class);

@@ -87,7 +87,7 @@ class RejectedClassesTest {
 
     @ParameterizedTest
     @MethodSource("hidingPlaces")
-    @DisplayName("Rows 18 to 20: a gadget in each hiding place")
+    @DisplayName("Rows 18 to 20: a gadget at each position in an object graph")
     void gadgetIsNeitherWrittenNorRead(Object value) {
         for (Runnable attempt :
                 List.<Runnable>of(() -> marshaller.marshal(value), () -> marshaller.unmarshal(crafted(value)))) {
@@ -234,7 +234,7 @@ class RejectedClassesTest {
     }
 
     @Test
-    @DisplayName("Row 21: objects within objects without end")
+    @DisplayName("Row 21: excessively nested objects")
     void readerRejectsTooDeepGraphs() {
         for (Object deep : List.of(nodes(101), lists(101), nodes(500))) {
             assertThatThrownBy(() -> marshaller.unmarshal(crafted(deep)))
@@ -244,7 +244,7 @@ class RejectedClassesTest {
     }
 
     @Test
-    @DisplayName("Row 21: sets within sets")
+    @DisplayName("Row 21: nested sets")
     void nestedSetsAreRejectedQuickly() {
         for (int depth : new int[] {30, 48, 100}) {
             Set<Object> bomb = bomb(depth);
@@ -276,7 +276,7 @@ class RejectedClassesTest {
     }
 
     @Test
-    @DisplayName("Row 21: sets within optional values within sets")
+    @DisplayName("Row 21: sets nested through optionals")
     void nestedSetsInOptionalsAreRejected() {
         Set<Object> bomb = new HashSet<>();
         Set<Object> one = bomb;

@@ -114,7 +114,7 @@ class BadCertificatesIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("34: a certificate of another authority")
+    @DisplayName("34: a certificate from another CA")
     void wrongCa() throws Exception {
         assertHandshakeFails(new TestCa("other").issue("boss"), "TLSv1.3");
     }
@@ -163,7 +163,7 @@ class BadCertificatesIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("36: an authority that is replaced while the member runs")
+    @DisplayName("36: a CA that is replaced while the member runs")
     void replacedCa() throws Exception {
         Member member = LocalCluster.freeMember("x", "127.0.0.1");
         TestCa next = new TestCa("next");
@@ -180,7 +180,7 @@ class BadCertificatesIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("37: a new certificate file that is broken")
+    @DisplayName("37: an invalid replacement certificate file")
     void brokenCertificateFile() throws Exception {
         Member member = LocalCluster.freeMember("x", "127.0.0.1");
         TlsSettings client = issuedTo("client");
@@ -196,7 +196,7 @@ class BadCertificatesIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("38: an old version of TLS")
+    @DisplayName("38: an outdated TLS version")
     void oldTls() throws Exception {
         assertHandshakeFails(AUTHORITY.issue("boss"), "TLSv1.2");
     }

@@ -28,7 +28,7 @@ class BadFilesIT extends FilesFixture {
     // The log
 
     @Test
-    @DisplayName("Row 29: a log that a loss of power cut off before the end of the snapshot, in a cluster")
+    @DisplayName("Row 29: a cluster member's log that a power loss left shorter than its snapshot")
     void aLogShorterThanTheSnapshotIsDropped() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, settings -> snapshotsEach(settings, 50))) {
             fill(cluster.store("m1"), ENTRIES);
@@ -83,7 +83,7 @@ class BadFilesIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 28: a header of an open log file that only seems unfinished")
+    @DisplayName("Row 28: a corrupt header of an open log file that resembles a torn write")
     void aCorruptHeaderIsRefused() throws IOException {
         stopped(alone(1_000_000));
         Path file = only(directory(), "log_");
@@ -94,7 +94,7 @@ class BadFilesIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 28: the length of an entry near the end of the log, so that it seems to go beyond the file")
+    @DisplayName("Row 28: a corrupt entry length near the end of the log that points past the file")
     void aCorruptLengthIsRefused() throws IOException {
         stopped(alone(1_000_000));
         Path file = only(directory(), "log_");
@@ -131,7 +131,7 @@ class BadFilesIT extends FilesFixture {
     // The vote and members files
 
     @Test
-    @DisplayName("Row 30: raft-meta lost or damaged, alone")
+    @DisplayName("Row 30: raft-meta missing or corrupt on a single node")
     void aLostVoteIsRefusedOnASingleNode() throws IOException {
         stopped(alone(50));
         Path meta = only(directory(), "current").resolve("raft-meta");
@@ -150,7 +150,7 @@ class BadFilesIT extends FilesFixture {
 
     /** Ratis would format the directory, and delete the snapshots with it. */
     @Test
-    @DisplayName("Row 30: the whole directory of the log lost, but not the snapshots")
+    @DisplayName("Row 30: the log directory missing, but not the snapshots")
     void aLostLogDirectoryIsRefused() throws IOException {
         stopped(alone(50));
         Path current = only(directory(), "current");
@@ -174,7 +174,7 @@ class BadFilesIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 30: raft-meta, or the list of members beside it, lost by one of three members")
+    @DisplayName("Row 30: raft-meta or the members file missing on one of three members")
     void aLostVoteIsRefusedInACluster() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, settings -> snapshotsEach(settings, 50))) {
             Path directory = stoppedThird(cluster);
@@ -200,7 +200,7 @@ class BadFilesIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("a member that ended while it was sent its first snapshot")
+    @DisplayName("a member that stopped while receiving its first snapshot")
     void aMemberThatNeverCompletedItsStartRestartsEmpty() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             fill(cluster.store("m1"), 1);
@@ -221,7 +221,7 @@ class BadFilesIT extends FilesFixture {
 
     /** As after a disk failure while Ratis writes the file. */
     @Test
-    @DisplayName("Row 30: the list of members damaged, its copy not")
+    @DisplayName("Row 30: a corrupt members file with an intact copy")
     void aCorruptMembersFileIsRestoredFromItsCopy() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, settings -> snapshotsEach(settings, 50))) {
             Path directory = stoppedThird(cluster);

@@ -111,7 +111,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("3: a frame that is cut off")
+    @DisplayName("3: a truncated frame")
     void truncatedFrame() throws Exception {
         for (boolean ends : new boolean[] {true, false}) {
             try (RawPeer half = RawPeer.greeted(plainMember);
@@ -210,7 +210,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("8: the id of a member by somebody else")
+    @DisplayName("8: a forged member id")
     void forgedPeerId() throws Exception {
         for (String id : List.of("m1", "m2")) {
             try (RawPeer peer = RawPeer.greeted(securedMember, issuedTo("m2", "127.0.0.2"))) {
@@ -225,7 +225,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("9: votes, appends and leases from the certificate of a client")
+    @DisplayName("9: vote, append and lease requests with a client certificate")
     void memberRequestsFromAClient() throws Exception {
         TlsSettings app = issuedTo("app");
         assertThat(ForgedRequests.vote(app, "m1", securedMember, 1_000_000).toString())
@@ -257,7 +257,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("40: administration without the role for it")
+    @DisplayName("40: administration without the admin role")
     void administrationWithoutARole() throws Exception {
         try (LogLines audit = new LogLines(AuditLog.NAME);
                 RawPeer app = RawPeer.greeted(securedMember, issuedTo("app"));
@@ -379,7 +379,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("an entry that the log cannot take")
+    @DisplayName("an entry too large for the log")
     void tooLargeEntry() throws Exception {
         try (RawPeer peer = RawPeer.greeted(plainMember)) {
             ClientId client = registered(peer);

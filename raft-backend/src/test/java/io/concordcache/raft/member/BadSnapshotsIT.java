@@ -89,7 +89,7 @@ class BadSnapshotsIT extends FilesFixture {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OF_A_NEWER_FORMAT")
-    @DisplayName("Rows 23 to 26: a member alone does not start from a damaged or foreign snapshot")
+    @DisplayName("Rows 23 to 26: a single node does not start from a corrupt or foreign snapshot")
     void aCorruptSnapshotIsRefusedOnASingleNode(Damage damage) throws IOException {
         stopped(alone(50));
         damage.apply(directory());
@@ -98,7 +98,7 @@ class BadSnapshotsIT extends FilesFixture {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OF_A_NEWER_FORMAT")
-    @DisplayName("Rows 23 to 26: one of three members takes the snapshot of another in place of its damaged one")
+    @DisplayName("Rows 23 to 26: one of three members replaces its corrupt snapshot with a peer's")
     void aCorruptSnapshotIsFetchedFromPeers(Damage damage) throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, settings -> snapshotsEach(settings, 50))) {
             fill(cluster.follower(), ENTRIES);
@@ -127,7 +127,7 @@ class BadSnapshotsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 26: a snapshot of a newer release is refused, and not taken for damage")
+    @DisplayName("Row 26: a snapshot of a newer release is refused, and not treated as corrupt")
     void aSnapshotOfANewerReleaseIsRefused() throws IOException {
         stopped(alone(50));
         Damage.OF_A_NEWER_FORMAT.apply(directory());
@@ -135,7 +135,7 @@ class BadSnapshotsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 25: what a crash left of a snapshot that was being written is ignored")
+    @DisplayName("Row 25: a partial snapshot left by a crash is ignored")
     void anUnfinishedSnapshotIsIgnored() throws IOException {
         stopped(alone(50));
         Path whole = files(directory(), "snapshot.").get(0);
@@ -175,7 +175,7 @@ class BadSnapshotsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 25: a snapshot without Ratis' digest beside it is known by its own")
+    @DisplayName("Row 25: a snapshot without Ratis' MD5 file is verified by its own digest")
     void aSnapshotThatLostItsMd5IsRead() throws IOException {
         stopped(alone(50));
         for (Path snapshot : files(directory(), "snapshot.")) {
@@ -191,7 +191,7 @@ class BadSnapshotsIT extends FilesFixture {
      * checksum.
      */
     @Test
-    @DisplayName("the checksum beside the newest snapshot half written, or lost")
+    @DisplayName("the newest snapshot's checksum file is truncated or missing")
     void aCorruptSnapshotChecksumFileIsTolerated() throws IOException {
         stopped(alone(50));
         Path sm = only(directory(), "sm");
@@ -216,7 +216,7 @@ class BadSnapshotsIT extends FilesFixture {
 
     /** Ratis finds no snapshot then, and the log begins after it. */
     @Test
-    @DisplayName("the checksum beside a snapshot half written, and the log before it dropped")
+    @DisplayName("a snapshot's checksum file is truncated, and the log before it is purged")
     void aCorruptChecksumFileOfARequiredSnapshotIsRecreated() throws Exception {
         String large = "x".repeat(500_000);
         try (LocalCluster cluster = LocalCluster.start(3, settings -> snapshotsEach(settings, 10))) {

@@ -65,7 +65,7 @@ class BadStartsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 44: a member whose port is taken, in a JVM that lives on")
+    @DisplayName("Row 44: a member whose port is in use fails without exiting the JVM")
     void aTakenPortIsRefused() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Member member = new Member("m1", "127.0.0.1", taken.getLocalPort());
@@ -144,7 +144,7 @@ class BadStartsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 45: the directory of another member, of a store alone, of a member of a cluster")
+    @DisplayName("Row 45: the directory of another member, a single node or a cluster member")
     void anotherMembersDirectoryIsRefused() throws Exception {
         Member self = LocalCluster.freeMembers("m1").get(0);
         Member other = new Member("m2", self.host(), self.port());

@@ -244,7 +244,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 14: a batch larger than a log entry is one change")
+    @DisplayName("Row 14: a batch larger than a log entry is atomic")
     void aBatchLargerThanALogEntryIsOneChange() {
         try (MemberStore store = MemberStore.start(MemberSettings.memory())) {
             long cacheId = create(store);
@@ -260,7 +260,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Rows 12 to 14: keys, values and batches beyond their limits")
+    @DisplayName("Rows 12 to 14: oversized keys, values and batches")
     void oversizedWritesAreRefusedBeforeTheLog() {
         try (MemberStore store = MemberStore.start(MemberSettings.memory())) {
             long cacheId = create(store);
@@ -370,7 +370,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 44: a port that is taken, by a store alone")
+    @DisplayName("Row 44: a single node whose port is in use")
     void anAddressThatIsTakenIsRefusedAndTheJvmLivesOn() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             MemberSettings listening = RecordCopier.with(
@@ -414,7 +414,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 29: a log file that is cut off")
+    @DisplayName("Row 29: a truncated log file")
     void aLogTruncatedWithinItsLastEntryLosesOnlyThatEntry() throws IOException {
         try (MemberStore store = MemberStore.start(disk())) {
             fill(store, 100);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 class SessionsTest {
     @Test
     @Timeout(300)
-    void nobodyIsLoggedOutAndNothingIsLostWhileAllInstancesAreReplaced() throws Exception {
+    void sessionsSurviveReplacingAllInstances() throws Exception {
         Sessions.Result result = Sessions.show(System.out, 200);
         assertThat(result.requests()).isGreaterThan(100);
         assertThat(result.logouts()).as("logouts").isZero();

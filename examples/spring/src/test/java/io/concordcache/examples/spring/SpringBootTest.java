@@ -109,7 +109,7 @@ class SpringBootTest {
     }
 
     @Test
-    void theExampleShowsBoth(@TempDir Path directory) throws Exception {
+    void theExampleShowsSpringAndHibernateCacheHits(@TempDir Path directory) throws Exception {
         Process example = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",

@@ -102,7 +102,7 @@ final class Adapters {
             sessions.save(session);
             ids[i] = session.getId();
         }
-        return i -> Objects.requireNonNull(sessions.findById(ids[i]), "the session is lost")
+        return i -> Objects.requireNonNull(sessions.findById(ids[i]), "session not found")
                 .getAttribute(ATTRIBUTE);
     }
 }

@@ -26,7 +26,7 @@ final class SessionEntries<S extends Session> implements Entries {
     }
 
     private S find(String id) {
-        return Objects.requireNonNull(repository.findById(id), "the session is lost");
+        return Objects.requireNonNull(repository.findById(id), "session not found");
     }
 
     @Override
