@@ -240,7 +240,7 @@ public final class AdminServer implements AutoCloseable {
     private AdminResponse invoke(
             HttpExchange exchange, Route route, Map<String, String> parts, PayloadLimiter.Reservation memory)
             throws IOException {
-        HttpCaller caller = caller(exchange);
+        CallerPermissions caller = caller(exchange);
         require(exchange, caller, needs -> route.permission().addTo(needs, parts.get("cache")));
         HttpRequest request = null;
         String result = "failed";
@@ -260,7 +260,7 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    private void require(HttpExchange exchange, HttpCaller caller, Consumer<Needs> asked) {
+    private void require(HttpExchange exchange, CallerPermissions caller, Consumer<Needs> asked) {
         try {
             caller.require(asked);
         } catch (RequestRejectedException e) {
@@ -281,14 +281,14 @@ public final class AdminServer implements AutoCloseable {
         return query;
     }
 
-    private HttpCaller caller(HttpExchange exchange) {
+    private CallerPermissions caller(HttpExchange exchange) {
         PeerCertificate peer = exchange instanceof HttpsExchange secured
                 ? PeerCertificate.of(secured.getSSLSession())
                 : PeerCertificate.NOBODY;
         String header = exchange.getRequestHeaders().getFirst("Authorization");
         String[] parts = header == null ? new String[0] : header.strip().split("\\s+", 2);
         Token token = parts.length == 2 && parts[0].equalsIgnoreCase("Bearer") ? Token.of(parts[1]) : null;
-        return new HttpCaller(new CallerIdentity(peer, token), access == null ? null : access.grants());
+        return new CallerPermissions(new CallerIdentity(peer, token), access == null ? null : access.grants());
     }
 
     /**

@@ -7,7 +7,7 @@ import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.compress.CompressingMarshaller;
 import io.concordcache.raft.marshal.compress.Compression;
-import io.concordcache.raft.marshal.json.RecordText;
+import io.concordcache.raft.marshal.json.StoredValueFormatter;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.UUID;
@@ -123,7 +123,7 @@ public final class EntryText {
         if (value != null && !value.getClass().isArray()) {
             return value.toString();
         }
-        String text = value == null ? RecordText.of(bytes.unwrap()) : null;
+        String text = value == null ? StoredValueFormatter.of(bytes.unwrap()) : null;
         if (text != null) {
             return text;
         }

@@ -18,7 +18,7 @@ final class HttpRequest {
     private final HttpExchange exchange;
     private final int maxBody;
     private final PayloadLimiter.Reservation memory;
-    private final HttpCaller caller;
+    private final CallerPermissions caller;
     private final Map<String, String> path;
     private final Map<String, String> query;
     private String note = "";
@@ -27,7 +27,7 @@ final class HttpRequest {
             HttpExchange exchange,
             int maxBody,
             PayloadLimiter.Reservation memory,
-            HttpCaller caller,
+            CallerPermissions caller,
             Map<String, String> path,
             Map<String, String> query) {
         this.exchange = exchange;
@@ -43,7 +43,7 @@ final class HttpRequest {
         memory.require(bytes);
     }
 
-    HttpCaller caller() {
+    CallerPermissions caller() {
         return caller;
     }
 

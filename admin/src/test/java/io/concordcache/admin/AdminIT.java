@@ -472,7 +472,7 @@ class AdminIT {
     }
 
     @Test
-    void anEmptyHostInThePathLeadsNowhere() throws Exception {
+    void aPathWithADoubleSlashIsNotFound() throws Exception {
         assertThat(port.get("//openapi.json").status()).isEqualTo(404); // the JDK's server rejects this itself
     }
 

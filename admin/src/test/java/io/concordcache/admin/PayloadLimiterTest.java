@@ -23,7 +23,7 @@ class PayloadLimiterTest {
     }
 
     @Test
-    void aRequestAboveTheLimitRunsAloneAndGivesEverythingBack() {
+    void anOversizedRequestRunsAloneAndReleasesAllPermits() {
         try (var other = limiter.open()) {
             try (var huge = limiter.open()) {
                 huge.require(MB);

@@ -27,7 +27,7 @@ record Chart(String title, String xTitle, List<Tick> ticks, DoubleFunction<Strin
     record Point(double x, double y) {}
 
     /** A line of one system. Additional lines of the same system are dashed. */
-    record Line(Candidate candidate, String name, boolean isDashed, List<Point> points) {}
+    record Line(SystemUnderTest candidate, String name, boolean isDashed, List<Point> points) {}
 
     /** Returns whether any line has at least two points. */
     boolean hasData() {
@@ -42,16 +42,16 @@ record Chart(String title, String xTitle, List<Tick> ticks, DoubleFunction<Strin
             double y = y(decade, low, high);
             svg.append(text(
                     "<line class=grid x1=%s x2=%s y1=%s y2=%s /><text x=%s y=%s text-anchor=end>%s</text>",
-                    LEFT, WIDTH - RIGHT, y, y, LEFT - 6, y + 4, Block.escaped(show.apply(Math.pow(10, decade)))));
+                    LEFT, WIDTH - RIGHT, y, y, LEFT - 6, y + 4, ReportElement.escaped(show.apply(Math.pow(10, decade)))));
         }
         for (Tick tick : ticks) {
             svg.append(text(
                     "<text x=%s y=%s text-anchor=middle>%s</text>",
-                    x(tick.x()), HEIGHT - BOTTOM + 18, Block.escaped(tick.label())));
+                    x(tick.x()), HEIGHT - BOTTOM + 18, ReportElement.escaped(tick.label())));
         }
         svg.append(text(
                 "<text x=%s y=%s text-anchor=middle>%s</text>",
-                (LEFT + WIDTH - RIGHT) / 2, HEIGHT - 6, Block.escaped(xTitle)));
+                (LEFT + WIDTH - RIGHT) / 2, HEIGHT - 6, ReportElement.escaped(xTitle)));
         for (Line line : lines) {
             String points = line.points().stream()
                     .map(point -> text("%s,%s", x(point.x()), y(Math.log10(point.y()), low, high)))
@@ -63,14 +63,14 @@ record Chart(String title, String xTitle, List<Tick> ticks, DoubleFunction<Strin
                         style(line),
                         x(point.x()),
                         y(Math.log10(point.y()), low, high),
-                        Block.escaped(line.name()),
-                        Block.escaped(show.apply(point.y()))));
+                        ReportElement.escaped(line.name()),
+                        ReportElement.escaped(show.apply(point.y()))));
             }
         }
-        return "<figure><figcaption>" + Block.escaped(title) + "</figcaption><div class=legend>" + legend()
+        return "<figure><figcaption>" + ReportElement.escaped(title) + "</figcaption><div class=legend>" + legend()
                 + text(
                         "</div><svg viewBox=\"0 0 %s %s\" role=img aria-label=\"%s\">",
-                        WIDTH, HEIGHT, Block.escaped(title))
+                        WIDTH, HEIGHT, ReportElement.escaped(title))
                 + svg + "</svg></figure>";
     }
 
@@ -79,7 +79,7 @@ record Chart(String title, String xTitle, List<Tick> ticks, DoubleFunction<Strin
                 .map(line -> text(
                         "<span><svg viewBox=\"0 0 24 8\" width=24 height=8><polyline class=\"%s\" points=\"0,4 24,4\"/>"
                                 + "</svg> %s</span>",
-                        style(line), Block.escaped(line.name())))
+                        style(line), ReportElement.escaped(line.name())))
                 .collect(Collectors.joining(" "));
     }
 

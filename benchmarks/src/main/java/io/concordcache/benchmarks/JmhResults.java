@@ -1,7 +1,7 @@
 package io.concordcache.benchmarks;
 
-import io.concordcache.benchmarks.Sheet.Figure;
-import io.concordcache.benchmarks.Sheet.Unit;
+import io.concordcache.benchmarks.FigureTable.Figure;
+import io.concordcache.benchmarks.FigureTable.Unit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ final class JmhResults {
     public static void main(String[] arguments) throws IOException {
         List<Figure> figures = figures(Files.readString(Path.of(arguments[0])));
         Files.writeString(
-                Path.of(arguments[1]), Sheet.now(arguments[2], figures).toText());
+                Path.of(arguments[1]), FigureTable.now(arguments[2], figures).toText());
     }
 
     static List<Figure> figures(String csv) {

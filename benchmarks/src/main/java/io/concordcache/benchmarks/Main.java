@@ -42,13 +42,13 @@ import picocli.CommandLine.Spec;
             "Exit codes: 0 success, 1 a measurement failed, 2 usage error."
         })
 final class Main implements Callable<Integer> {
-    private static final List<Candidate> QUICK = List.of(
-            Candidate.CONCORD,
-            Candidate.HAZELCAST,
-            Candidate.INFINISPAN,
-            Candidate.CAFFEINE_REFERENCE,
-            Candidate.CAFFEINE);
-    private static final List<Candidate> BOTH = List.of(Candidate.CONCORD, Candidate.HAZELCAST);
+    private static final List<SystemUnderTest> QUICK = List.of(
+            SystemUnderTest.CONCORD,
+            SystemUnderTest.HAZELCAST,
+            SystemUnderTest.INFINISPAN,
+            SystemUnderTest.CAFFEINE_REFERENCE,
+            SystemUnderTest.CAFFEINE);
+    private static final List<SystemUnderTest> BOTH = List.of(SystemUnderTest.CONCORD, SystemUnderTest.HAZELCAST);
     private static final double STALLS_SECONDS = 60;
     private static final double COSTS_SECONDS = 10;
     private static final double FRESH_SECONDS = 60;
@@ -159,7 +159,7 @@ final class Main implements Callable<Integer> {
     private @Nullable Integer cores;
 
     @Option(names = "--systems", split = ",", paramLabel = "NAME", description = "any of ${COMPLETION-CANDIDATES}")
-    private @Nullable List<Candidate> systems;
+    private @Nullable List<SystemUnderTest> systems;
 
     @Option(names = "--members", split = ",", paramLabel = "N", description = "cluster sizes: 1, 3, 5, 7")
     private @Nullable List<Integer> members;
@@ -209,15 +209,15 @@ final class Main implements Callable<Integer> {
         return new ParameterException(spec.commandLine(), message);
     }
 
-    private Driver.Options options() {
+    private BenchmarkDriver.Options options() {
         if (quick && full) {
             throw bad("--quick and --full are mutually exclusive");
         }
         if (sessions && systems != null) {
             throw bad("--systems cannot be combined with --sessions");
         }
-        if (stale && systems != null && !StaleReads.SYSTEMS.containsAll(systems)) {
-            throw bad("--stale takes the systems " + StaleReads.SYSTEMS + ", not " + systems);
+        if (stale && systems != null && !StaleReadBenchmark.SYSTEMS.containsAll(systems)) {
+            throw bad("--stale takes the systems " + StaleReadBenchmark.SYSTEMS + ", not " + systems);
         }
         if (!size && (entries != null || smallEntries != null || durabilities != null)) {
             throw bad("--entries, --small-entries and --durability require --size");
@@ -225,8 +225,8 @@ final class Main implements Callable<Integer> {
         if (busy && !fresh) {
             throw bad("--busy requires --fresh");
         }
-        List<Candidate> candidates = systems == null
-                ? full ? List.of(Candidate.values()) : QUICK
+        List<SystemUnderTest> candidates = systems == null
+                ? full ? List.of(SystemUnderTest.values()) : QUICK
                 : systems.stream().distinct().toList();
         List<Integer> sizes = members != null ? members : full ? SIZES : List.of(1, 3);
         if (!SIZES.containsAll(sizes)) {
@@ -241,7 +241,7 @@ final class Main implements Callable<Integer> {
             throw bad("--seconds takes a number from 0.1 to 600, not " + length);
         }
         List<Long> heapEntries = full ? List.of(1_000_000L, 10_000_000L) : List.of(1_000_000L);
-        return new Driver.Options(
+        return new BenchmarkDriver.Options(
                 candidates,
                 sizes.stream().distinct().sorted().toList(),
                 times,
@@ -251,8 +251,8 @@ final class Main implements Callable<Integer> {
                 full && !noSweep);
     }
 
-    private Size.Options sizeOptions() {
-        List<Candidate> chosen =
+    private LargeCacheBenchmark.Options sizeOptions() {
+        List<SystemUnderTest> chosen =
                 systems == null ? BOTH : systems.stream().distinct().toList();
         if (!BOTH.containsAll(chosen)) {
             throw bad("--size takes the systems " + BOTH + ", not " + chosen);
@@ -272,10 +272,10 @@ final class Main implements Callable<Integer> {
         if (!DURABILITIES.containsAll(kinds)) {
             throw bad("--durability takes memory and disk, not " + kinds);
         }
-        return new Size.Options(chosen, counts, small, kinds, secondsOr(SIZE_SECONDS));
+        return new LargeCacheBenchmark.Options(chosen, counts, small, kinds, secondsOr(SIZE_SECONDS));
     }
 
-    private Cores cores(int each, List<Integer> sizes) throws IOException {
+    private CpuAffinity cores(int each, List<Integer> sizes) throws IOException {
         if (fresh) {
             throw bad("--cores cannot be combined with --fresh, where systems work at the same time");
         }
@@ -285,10 +285,10 @@ final class Main implements Callable<Integer> {
         if (each < 1) {
             throw bad("--cores takes a number from 1, not " + each);
         }
-        int largest = Collections.max(stalls ? Stalls.MEMBERS : costs ? Costs.MEMBERS : sizes);
+        int largest = Collections.max(stalls ? PutStallBenchmark.MEMBERS : costs ? PutCostBenchmark.MEMBERS : sizes);
         boolean hasClient = !stalls && !costs && largest > 1;
         long needed = (long) each * (largest + (hasClient ? 1 : 0));
-        Cores own = Cores.ofThisMachine(each);
+        CpuAffinity own = CpuAffinity.ofThisMachine(each);
         if (own.all().size() < needed) {
             throw bad("--cores %d needs %d cores, %d for each of %d members%s, but there are %d"
                     .formatted(
@@ -299,35 +299,35 @@ final class Main implements Callable<Integer> {
                             hasClient ? " and a client" : "",
                             own.all().size()));
         }
-        if (!Machine.has(Cores.PROGRAM)) {
-            throw bad("--cores needs the program " + Cores.PROGRAM);
+        if (!MachineInfo.has(CpuAffinity.PROGRAM)) {
+            throw bad("--cores needs the program " + CpuAffinity.PROGRAM);
         }
         return own;
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Driver.Options options = options();
-        Cores own = cores == null ? Cores.SHARED : cores(cores, options.members());
+        BenchmarkDriver.Options options = options();
+        CpuAffinity own = cores == null ? CpuAffinity.SHARED : cores(cores, options.members());
         try {
             Files.createDirectories(out);
         } catch (IOException e) {
             throw bad("cannot write to " + out + ": " + e.getMessage());
         }
-        Launcher launcher = new Launcher(Path.of(System.getProperty("benchmarks.peers", "peers")), own);
+        LaunchConfigFactory launcher = new LaunchConfigFactory(Path.of(System.getProperty("benchmarks.peers", "peers")), own);
         Consumer<String> progress = System.err::println;
         if (stalls || costs || fresh || clients || hotKey || sessions || stale || scale || size) {
             return figures(launcher, progress);
         }
         Results results;
-        try (Driver driver = new Driver(options, launcher, progress)) {
+        try (BenchmarkDriver driver = new BenchmarkDriver(options, launcher, progress)) {
             results = driver.run(setup(options));
         }
-        String markdown = Report.markdown(results);
+        String markdown = ReportRenderer.markdown(results);
         Files.writeString(out.resolve("results.json"), results.toJson());
         Files.writeString(out.resolve("results.md"), markdown);
-        Files.writeString(out.resolve("results.html"), Report.html(results));
-        for (Map.Entry<String, Sheet> sheet : Comparison.of(results).entrySet()) {
+        Files.writeString(out.resolve("results.html"), ReportRenderer.html(results));
+        for (Map.Entry<String, FigureTable> sheet : ResultComparison.of(results).entrySet()) {
             Files.writeString(
                     out.resolve(sheet.getKey() + ".tsv"), sheet.getValue().toText());
         }
@@ -336,31 +336,31 @@ final class Main implements Callable<Integer> {
         return results.systems().stream().allMatch(Main::isFine) ? 0 : 1;
     }
 
-    private int figures(Launcher launcher, Consumer<String> progress) throws IOException, InterruptedException {
+    private int figures(LaunchConfigFactory launcher, Consumer<String> progress) throws IOException, InterruptedException {
         try {
             if (stalls) {
-                keep("puts", new Stalls(launcher, secondsOr(STALLS_SECONDS), progress).run());
+                keep("puts", new PutStallBenchmark(launcher, secondsOr(STALLS_SECONDS), progress).run());
             } else if (costs) {
-                keep("costs", new Costs(launcher, secondsOr(COSTS_SECONDS), progress).run());
+                keep("costs", new PutCostBenchmark(launcher, secondsOr(COSTS_SECONDS), progress).run());
             } else if (clients) {
-                keep("clients", new Clients(launcher, BOTH, secondsOr(CLIENTS_SECONDS), progress).run());
+                keep("clients", new NearCacheBenchmark(launcher, BOTH, secondsOr(CLIENTS_SECONDS), progress).run());
             } else if (hotKey) {
-                List<Candidate> chosen = systems == null ? BOTH : systems;
-                keep("hot-key", new HotKey(launcher, chosen, secondsOr(HOT_KEY_SECONDS), progress).run());
+                List<SystemUnderTest> chosen = systems == null ? BOTH : systems;
+                keep("hot-key", new HotKeyBenchmark(launcher, chosen, secondsOr(HOT_KEY_SECONDS), progress).run());
             } else if (sessions) {
-                keep("sessions", new Sessions(launcher, secondsOr(SESSIONS_SECONDS), progress).run());
+                keep("sessions", new SpringSessionBenchmark(launcher, secondsOr(SESSIONS_SECONDS), progress).run());
             } else if (stale) {
-                List<Candidate> chosen = systems == null ? StaleReads.SYSTEMS : systems;
-                keep("stale", new StaleReads(launcher, chosen, secondsOr(STALE_SECONDS), progress).run());
+                List<SystemUnderTest> chosen = systems == null ? StaleReadBenchmark.SYSTEMS : systems;
+                keep("stale", new StaleReadBenchmark(launcher, chosen, secondsOr(STALE_SECONDS), progress).run());
             } else if (size) {
-                keep("size", new Size(launcher, sizeOptions(), progress).run());
+                keep("size", new LargeCacheBenchmark(launcher, sizeOptions(), progress).run());
             } else if (scale) {
-                keep("scale", new Scale(launcher, secondsOr(SCALE_SECONDS), progress).run());
+                keep("scale", new ScaleOutBenchmark(launcher, secondsOr(SCALE_SECONDS), progress).run());
             } else {
-                keep("fresh", new Fresh(launcher, BOTH, secondsOr(FRESH_SECONDS), progress).run(busy));
+                keep("fresh", new ColdStartBenchmark(launcher, BOTH, secondsOr(FRESH_SECONDS), progress).run(busy));
             }
             return 0;
-        } catch (FailedException e) {
+        } catch (BenchmarkFailedException e) {
             System.err.println(e.getMessage());
             return 1;
         }
@@ -370,8 +370,8 @@ final class Main implements Callable<Integer> {
         return seconds != null ? seconds : usual;
     }
 
-    private void keep(String name, List<Sheet.Figure> figures) throws IOException {
-        Sheet sheet = Sheet.now(command, figures);
+    private void keep(String name, List<FigureTable.Figure> figures) throws IOException {
+        FigureTable sheet = FigureTable.now(command, figures);
         Files.writeString(out.resolve(name + ".tsv"), sheet.toText());
         System.out.println(sheet.toMarkdown());
     }
@@ -381,14 +381,14 @@ final class Main implements Callable<Integer> {
         return system.notRun() == null
                 || system.candidate()
                         .program()
-                        .filter(program -> !Machine.has(program))
+                        .filter(program -> !MachineInfo.has(program))
                         .isPresent();
     }
 
-    private Results.Setup setup(Driver.Options options) {
+    private Results.Setup setup(BenchmarkDriver.Options options) {
         return new Results.Setup(
                 LocalDate.now(java.time.ZoneId.systemDefault()).toString(),
-                Machine.describe(),
+                MachineInfo.describe(),
                 System.getProperty("java.vm.name") + " " + System.getProperty("java.runtime.version"),
                 command,
                 options.rounds(),

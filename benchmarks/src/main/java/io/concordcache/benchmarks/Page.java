@@ -30,20 +30,20 @@ final class Page {
         Files.writeString(page, written(Files.readString(page), read(Path.of(arguments[1]))));
     }
 
-    static Map<String, Sheet> read(Path folder) throws IOException {
-        Map<String, Sheet> sheets = new TreeMap<>();
+    static Map<String, FigureTable> read(Path folder) throws IOException {
+        Map<String, FigureTable> sheets = new TreeMap<>();
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file :
                     files.filter(file -> file.toString().endsWith(ENDING)).toList()) {
                 String name = file.getFileName().toString();
-                sheets.put(name.substring(0, name.length() - ENDING.length()), Sheet.ofText(Files.readString(file)));
+                sheets.put(name.substring(0, name.length() - ENDING.length()), FigureTable.ofText(Files.readString(file)));
             }
         }
         return sheets;
     }
 
     /** Returns the page with its tables replaced. Every sheet must have a marker in the page. */
-    static String written(String page, Map<String, Sheet> sheets) {
+    static String written(String page, Map<String, FigureTable> sheets) {
         for (String name : sheets.keySet()) {
             if (!page.contains("<!-- figures: " + name + " -->\n")) {
                 throw new IllegalArgumentException("the page has no marker for the figures '" + name + "'");
@@ -54,12 +54,12 @@ final class Page {
                         found -> Matcher.quoteReplacement(found.group(1) + content(found, sheets) + found.group(3)));
     }
 
-    private static String content(MatchResult found, Map<String, Sheet> sheets) {
+    private static String content(MatchResult found, Map<String, FigureTable> sheets) {
         String name = found.group(2);
         if (name.equals(MACHINE)) {
-            return sheets.values().stream().map(Sheet::machine).distinct().collect(Collectors.joining("; ", "", ".\n"));
+            return sheets.values().stream().map(FigureTable::machine).distinct().collect(Collectors.joining("; ", "", ".\n"));
         }
-        Sheet sheet = sheets.get(name);
+        FigureTable sheet = sheets.get(name);
         if (sheet == null) {
             throw new IllegalArgumentException("there are no figures '" + name + "'");
         }

@@ -2,7 +2,7 @@ package io.concordcache.benchmarks;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import io.concordcache.benchmarks.member.Work;
+import io.concordcache.benchmarks.member.OperationType;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
@@ -19,7 +19,7 @@ record Results(Setup setup, List<Measured> systems, List<Sample> samples, List<H
      * @param notRun why it was skipped or aborted, or null if it completed
      */
     record Measured(
-            Candidate candidate, String version, @Nullable String notRun) {}
+            SystemUnderTest candidate, String version, @Nullable String notRun) {}
 
     /**
      * The environment and parameters of the run.
@@ -30,13 +30,13 @@ record Results(Setup setup, List<Measured> systems, List<Sample> samples, List<H
     record Setup(String date, String machine, String jdk, String command, int rounds, double seconds, double warmUp) {}
 
     /** A system's heap usage per entry, for {@link Heap#PAYLOAD} bytes of key and value. */
-    record Heap(Candidate candidate, long entries, double bytesPerEntry) {
+    record Heap(SystemUnderTest candidate, long entries, double bytesPerEntry) {
         static final int PAYLOAD = 116;
     }
 
     /** The GC pauses of all members during one round of full write load. */
     record Pauses(
-            Candidate candidate, int members, double seconds, int count, double totalMillis, double longestMillis) {}
+            SystemUnderTest candidate, int members, double seconds, int count, double totalMillis, double longestMillis) {}
 
     String toJson() {
         return GSON.toJson(this);
@@ -47,7 +47,7 @@ record Results(Setup setup, List<Measured> systems, List<Sample> samples, List<H
     }
 
     /** Returns a series' samples, one per round. */
-    List<Sample> of(Series series) {
+    List<Sample> of(SeriesKey series) {
         return samples.stream().filter(sample -> sample.series().equals(series)).toList();
     }
 
@@ -55,14 +55,14 @@ record Results(Setup setup, List<Measured> systems, List<Sample> samples, List<H
     int members() {
         return samples.stream()
                 .map(Sample::series)
-                .filter(series -> series.work() == Work.MIXED)
-                .mapToInt(Series::members)
+                .filter(series -> series.work() == OperationType.MIXED)
+                .mapToInt(SeriesKey::members)
                 .findFirst()
                 .orElse(3);
     }
 
     /** Returns the median over the rounds, or empty if there are none. */
-    OptionalDouble median(Series series, ToDoubleFunction<Sample> figure) {
+    OptionalDouble median(SeriesKey series, ToDoubleFunction<Sample> figure) {
         double[] sorted = of(series).stream().mapToDouble(figure).sorted().toArray();
         if (sorted.length == 0) {
             return OptionalDouble.empty();
@@ -72,7 +72,7 @@ record Results(Setup setup, List<Measured> systems, List<Sample> samples, List<H
     }
 
     /** Returns the distinct series in the order they were first measured. */
-    List<Series> series() {
+    List<SeriesKey> series() {
         return samples.stream().map(Sample::series).distinct().toList();
     }
 }

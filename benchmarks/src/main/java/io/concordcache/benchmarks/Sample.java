@@ -1,6 +1,6 @@
 package io.concordcache.benchmarks;
 
-import io.concordcache.benchmarks.member.TaskResult;
+import io.concordcache.benchmarks.member.WorkloadResult;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -14,7 +14,7 @@ import org.HdrHistogram.Histogram;
  * @param histogram the batch latencies in HdrHistogram's encoding
  */
 record Sample(
-        Series series,
+        SeriesKey series,
         int round,
         double perSecond,
         double mean,
@@ -25,7 +25,7 @@ record Sample(
         int batch,
         String histogram) {
 
-    static Sample of(Series series, int round, TaskResult done) {
+    static Sample of(SeriesKey series, int round, WorkloadResult done) {
         Histogram latencies = done.latencies();
         double batch = done.batch();
         return new Sample(
@@ -42,6 +42,6 @@ record Sample(
     }
 
     Histogram latencies() {
-        return TaskResult.decode(histogram);
+        return WorkloadResult.decode(histogram);
     }
 }

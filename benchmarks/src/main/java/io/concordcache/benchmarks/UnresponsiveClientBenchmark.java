@@ -1,13 +1,13 @@
 package io.concordcache.benchmarks;
 
-import io.concordcache.benchmarks.Sheet.Figure;
-import io.concordcache.benchmarks.Sheet.Unit;
-import io.concordcache.benchmarks.member.Load;
-import io.concordcache.benchmarks.member.Relay;
+import io.concordcache.benchmarks.FigureTable.Figure;
+import io.concordcache.benchmarks.FigureTable.Unit;
+import io.concordcache.benchmarks.member.WorkloadRunner;
+import io.concordcache.benchmarks.member.NamespaceRelay;
 import io.concordcache.benchmarks.member.RepeatedPut;
-import io.concordcache.benchmarks.member.TaskResult;
+import io.concordcache.benchmarks.member.WorkloadResult;
 import io.concordcache.benchmarks.member.ValueType;
-import io.concordcache.benchmarks.member.Work;
+import io.concordcache.benchmarks.member.OperationType;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -22,7 +22,7 @@ import org.HdrHistogram.Histogram;
 /** Measures how long a write waits for a Concord client that caches the key and becomes unresponsive. */
 final class UnresponsiveClientBenchmark {
     private static final int SERVERS = 3;
-    private static final int KEYS = 2 * Work.UNREAD;
+    private static final int KEYS = 2 * OperationType.UNREAD;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     /** Longer than a lease, so that the client has renewed it. */
     private static final long READ_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
@@ -37,10 +37,10 @@ final class UnresponsiveClientBenchmark {
     private static final List<String> ISOLATED =
             List.of("unshare", "--net", "sh", "-c", "ip link set lo up && exec \"$@\"", "sh");
 
-    private final Launcher launcher;
+    private final LaunchConfigFactory launcher;
     private final Consumer<String> progress;
 
-    UnresponsiveClientBenchmark(Launcher launcher, Consumer<String> progress) {
+    UnresponsiveClientBenchmark(LaunchConfigFactory launcher, Consumer<String> progress) {
         this.launcher = launcher;
         this.progress = progress;
     }
@@ -59,28 +59,28 @@ final class UnresponsiveClientBenchmark {
     }
 
     /** Returns one figure per fault in the given column. The network partition is skipped without root. */
-    List<Figure> run(String column) throws FailedException, InterruptedException, IOException {
-        Node.Launch client = launcher.client(Candidate.CONCORD).with(Clients.UNBOUNDED);
+    List<Figure> run(String column) throws BenchmarkFailedException, InterruptedException, IOException {
+        NodeProcess.Launch client = launcher.client(SystemUnderTest.CONCORD).with(NearCacheBenchmark.UNBOUNDED);
         List<Figure> figures = new ArrayList<>();
-        try (Cluster cluster = Cluster.launchServers(launcher, Candidate.CONCORD, SERVERS)) {
+        try (ProcessCluster cluster = ProcessCluster.launchServers(launcher, SystemUnderTest.CONCORD, SERVERS)) {
             cluster.await();
-            Node writer = cluster.client("writer", client);
-            writer.ask("fill " + ValueType.STRING + " " + Step.VALUE_BYTES + " " + KEYS, TIMEOUT);
+            NodeProcess writer = cluster.client("writer", client);
+            writer.ask("fill " + ValueType.STRING + " " + WorkloadStep.VALUE_BYTES + " " + KEYS, TIMEOUT);
             double longest =
-                    write(writer, Load.key(0), WARM_UP_MILLIS).latencies().getMaxValue();
-            progress.accept("the longest put of the warm-up took " + Figures.time(longest));
+                    write(writer, WorkloadRunner.key(0), WARM_UP_MILLIS).latencies().getMaxValue();
+            progress.accept("the longest put of the warm-up took " + FigureFormatter.time(longest));
             for (Event event : Event.values()) {
                 if (event == Event.CUT_OFF && !canIsolate()) {
                     progress.accept("skipping the partitioned client: it requires root, unshare and ip");
                     continue;
                 }
-                String key = Load.key(1 + figures.size());
+                String key = WorkloadRunner.key(1 + figures.size());
                 Histogram latencies = measure(event, cluster, client.crowd(1), key, writer);
                 longest = latencies.getMaxValue();
                 progress.accept("client %s: the longest put took %s, %d took more than %d ms"
                         .formatted(
                                 event.title,
-                                Figures.time(longest),
+                                FigureFormatter.time(longest),
                                 latencies.getCountBetweenValues(
                                         TimeUnit.MILLISECONDS.toNanos(LONG_MILLIS), latencies.getMaxValue()),
                                 LONG_MILLIS));
@@ -96,8 +96,8 @@ final class UnresponsiveClientBenchmark {
 
     /** Returns whether a network namespace can be created. */
     private static boolean canIsolate() throws InterruptedException, IOException {
-        return Machine.has("unshare")
-                && Machine.has("ip")
+        return MachineInfo.has("unshare")
+                && MachineInfo.has("ip")
                 && new ProcessBuilder("unshare", "--net", "true")
                                 .redirectError(Redirect.DISCARD)
                                 .start()
@@ -105,10 +105,10 @@ final class UnresponsiveClientBenchmark {
                         == 0;
     }
 
-    private static Histogram measure(Event event, Cluster cluster, Node.Launch launch, String key, Node writer)
-            throws FailedException, InterruptedException, IOException {
+    private static Histogram measure(Event event, ProcessCluster cluster, NodeProcess.Launch launch, String key, NodeProcess writer)
+            throws BenchmarkFailedException, InterruptedException, IOException {
         if (event != Event.CUT_OFF) {
-            Node client = cluster.client(event.title + " client", launch);
+            NodeProcess client = cluster.client(event.title + " client", launch);
             hold(client, key);
             if (event == Event.STOPPED) {
                 return stopped(client, writer, key).latencies();
@@ -117,10 +117,10 @@ final class UnresponsiveClientBenchmark {
             return write(writer, key, WRITE_MILLIS).latencies();
         }
         Path directory = Files.createTempDirectory("concord-relay-");
-        try (Relay relay = Relay.toPorts(directory, cluster.ports())) {
-            Node client = cluster.client(
+        try (NamespaceRelay relay = NamespaceRelay.toPorts(directory, cluster.ports())) {
+            NodeProcess client = cluster.client(
                     event.title + " client",
-                    launch.with(List.of("-D" + Relay.DIRECTORY + "=" + directory))
+                    launch.with(List.of("-D" + NamespaceRelay.DIRECTORY + "=" + directory))
                             .on(ISOLATED));
             hold(client, key);
             relay.cut();
@@ -128,24 +128,24 @@ final class UnresponsiveClientBenchmark {
             client.kill();
             return latencies;
         } finally {
-            Directories.delete(directory);
+            LeftoverDirectories.delete(directory);
         }
     }
 
-    private static void hold(Node client, String key) throws FailedException, InterruptedException {
+    private static void hold(NodeProcess client, String key) throws BenchmarkFailedException, InterruptedException {
         long start = System.nanoTime();
         while (System.nanoTime() - start < READ_NANOS) {
             client.ask("hold 1 " + key, TIMEOUT);
         }
     }
 
-    private static TaskResult write(Node writer, String key, long millis) throws FailedException, InterruptedException {
-        String put = "put " + new RepeatedPut(key, Step.VALUE_BYTES, millis).toLine();
-        return TaskResult.of(writer.ask(put, TIMEOUT.plusMillis(millis)));
+    private static WorkloadResult write(NodeProcess writer, String key, long millis) throws BenchmarkFailedException, InterruptedException {
+        String put = "put " + new RepeatedPut(key, WorkloadStep.VALUE_BYTES, millis).toLine();
+        return WorkloadResult.of(writer.ask(put, TIMEOUT.plusMillis(millis)));
     }
 
-    private static TaskResult stopped(Node client, Node writer, String key)
-            throws FailedException, InterruptedException, IOException {
+    private static WorkloadResult stopped(NodeProcess client, NodeProcess writer, String key)
+            throws BenchmarkFailedException, InterruptedException, IOException {
         String pid = String.valueOf(client.pid());
         Process guard = new ProcessBuilder("sh", "-c", "sleep " + GUARD_SECONDS + "; kill -KILL " + pid).start();
         try {

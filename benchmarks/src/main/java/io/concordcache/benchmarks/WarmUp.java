@@ -17,20 +17,20 @@ final class WarmUp {
 
     /** Runs load for about the given time. */
     interface Workload {
-        void run(double seconds) throws FailedException, InterruptedException;
+        void run(double seconds) throws BenchmarkFailedException, InterruptedException;
     }
 
     /** Runs the steps in turn until compilation settles or a few minutes have passed. Returns the elapsed seconds. */
-    static double run(Cluster cluster, Place place, List<Step> steps) throws FailedException, InterruptedException {
+    static double run(ProcessCluster cluster, WorkloadLocation place, List<WorkloadStep> steps) throws BenchmarkFailedException, InterruptedException {
         return run(cluster, seconds -> {
-            for (Step step : steps) {
+            for (WorkloadStep step : steps) {
                 cluster.run(place, step.task(seconds / steps.size()));
             }
         });
     }
 
     /** Repeats the workload until compilation settles or a few minutes have passed. Returns the elapsed seconds. */
-    static double run(Cluster cluster, Workload workload) throws FailedException, InterruptedException {
+    static double run(ProcessCluster cluster, Workload workload) throws BenchmarkFailedException, InterruptedException {
         long before = cluster.compiledMillis();
         for (int slice = 1; slice <= MOST_SLICES; slice++) {
             workload.run(SLICE_SECONDS);

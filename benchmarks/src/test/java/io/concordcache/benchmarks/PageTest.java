@@ -3,12 +3,12 @@ package io.concordcache.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordcache.benchmarks.Sheet.Figure;
-import io.concordcache.benchmarks.Sheet.Unit;
-import io.concordcache.benchmarks.member.Pace;
-import io.concordcache.benchmarks.member.TaskResult;
+import io.concordcache.benchmarks.FigureTable.Figure;
+import io.concordcache.benchmarks.FigureTable.Unit;
+import io.concordcache.benchmarks.member.FixedRateWorkload;
+import io.concordcache.benchmarks.member.WorkloadResult;
 import io.concordcache.benchmarks.member.ValueType;
-import io.concordcache.benchmarks.member.Work;
+import io.concordcache.benchmarks.member.OperationType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** The figures that are kept, and the page that shows them. */
 class PageTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
-    private static final Sheet PUTS = new Sheet(
+    private static final FigureTable PUTS = new FigureTable(
             "2026-12-18",
             "2 cores",
             "benchmarks/run --stalls",
@@ -38,7 +38,7 @@ class PageTest {
     }
 
     @Test
-    void thePageShowsTheFiguresThatAreKept() throws IOException {
+    void thePageMatchesTheStoredFigures() throws IOException {
         String page = Files.readString(ROOT.resolve("docs/performance.md"));
         assertThat(Page.written(page, Page.read(ROOT.resolve("benchmarks/figures"))))
                 .as("write the tables anew by: benchmarks/run --page tables")
@@ -46,7 +46,7 @@ class PageTest {
     }
 
     @Test
-    void tableTakesThePlaceOfTheOldOneAlone() {
+    void replacesOnlyTheOldTable() {
         assertThat(Page.written(between("puts", "old\n"), Map.of("puts", PUTS))).isEqualTo(between("puts", """
                         |  | puts | median |
                         |---|---|---|
@@ -73,9 +73,9 @@ class PageTest {
     @Test
     void fileKeepsFourDigits() {
         assertThat(PUTS.toText()).contains("# 2 cores\n", "1 member\tmedian\t73510\tns\n");
-        assertThat(Sheet.ofText(PUTS.toText()).toText()).isEqualTo(PUTS.toText());
-        assertThatThrownBy(() -> Sheet.ofText("")).hasMessageStartingWith("invalid figures file");
-        assertThatThrownBy(() -> Sheet.ofText(PUTS.toText() + "puts\n"))
+        assertThat(FigureTable.ofText(PUTS.toText()).toText()).isEqualTo(PUTS.toText());
+        assertThatThrownBy(() -> FigureTable.ofText("")).hasMessageStartingWith("invalid figures file");
+        assertThatThrownBy(() -> FigureTable.ofText(PUTS.toText() + "puts\n"))
                 .hasMessage("expected row, column, value and unit: puts");
     }
 
@@ -87,7 +87,7 @@ class PageTest {
 
     @Test
     void systemsAreComparedWithConcordOnTheLeader() throws IOException {
-        Map<String, Sheet> sheets = Comparison.of(results());
+        Map<String, FigureTable> sheets = ResultComparison.of(results());
         assertThat(sheets.get("others").figures())
                 .contains(
                         new Figure("Concord 0.1.0, leader", "get hit, immutable value, 1 thread", 1, Unit.TIMES),
@@ -101,33 +101,33 @@ class PageTest {
     @Test
     void clientIsComparedWithTheLeader() throws IOException {
         Results results = results();
-        Series put = new Series(Candidate.CONCORD, Work.PUT, ValueType.STRING, Place.LEADER, 3, 1, Step.VALUE_BYTES);
+        SeriesKey put = new SeriesKey(SystemUnderTest.CONCORD, OperationType.PUT, ValueType.STRING, WorkloadLocation.LEADER, 3, 1, WorkloadStep.VALUE_BYTES);
         Sample sample = results.of(put).get(0);
-        Series client = new Series(Candidate.CONCORD, Work.PUT, ValueType.STRING, Place.CLIENT, 3, 1, Step.VALUE_BYTES);
+        SeriesKey client = new SeriesKey(SystemUnderTest.CONCORD, OperationType.PUT, ValueType.STRING, WorkloadLocation.CLIENT, 3, 1, WorkloadStep.VALUE_BYTES);
         Sample slower =
                 new Sample(client, 1, sample.perSecond() / 2, 0, sample.p50() * 4, 0, 0, 0, 1, sample.histogram());
         Results both = new Results(
                 results.setup(), results.systems(), List.of(sample, slower), results.heaps(), results.pauses());
-        assertThat(Comparison.of(both).get("others").figures())
+        assertThat(ResultComparison.of(both).get("others").figures())
                 .contains(
                         new Figure("Concord 0.1.0, client", "put, 1 thread", 2, Unit.TIMES),
                         new Figure("Concord 0.1.0, client", "put, 1 thread, median", 4, Unit.TIMES));
     }
 
-    private static TaskResult done(long... nanos) {
+    private static WorkloadResult done(long... nanos) {
         Histogram latencies = new Histogram(3);
         for (long one : nanos) {
             latencies.recordValue(one);
         }
-        return new TaskResult(nanos.length, 1, 1, latencies);
+        return new WorkloadResult(nanos.length, 1, 1, latencies);
     }
 
     @Test
-    void freshServersOfBothSystemsStandBesideEachOther() {
-        Map<Candidate, Pace.Result> part = new EnumMap<>(Map.of(
-                Candidate.CONCORD, new Pace.Result(done(1000, 1000, 2000), done(100)),
-                Candidate.HAZELCAST, new Pace.Result(done(500), done(200))));
-        assertThat(new Sheet("", "", "", Fresh.figures(List.of(part, part), 60, ", busy machine")).toMarkdown())
+    void showsColdStartResultsSideBySide() {
+        Map<SystemUnderTest, FixedRateWorkload.Result> part = new EnumMap<>(Map.of(
+                SystemUnderTest.CONCORD, new FixedRateWorkload.Result(done(1000, 1000, 2000), done(100)),
+                SystemUnderTest.HAZELCAST, new FixedRateWorkload.Result(done(500), done(200))));
+        assertThat(new FigureTable("", "", "", ColdStartBenchmark.figures(List.of(part, part), 60, ", busy machine")).toMarkdown())
                 .isEqualTo("""
                         |  | Concord, median | Hazelcast, median | Concord, p99 | Hazelcast, p99 |
                         |---|---|---|---|---|
@@ -139,15 +139,15 @@ class PageTest {
     }
 
     @Test
-    void clientsWithAndWithoutCopiesStandBesideEachOther() {
-        Map<Clients.Row, Map<Clients.Kind, List<Double>>> rounds = new EnumMap<>(Map.of(
-                Clients.Row.READ_AGAIN,
+    void showsClientsWithAndWithoutNearCachesSideBySide() {
+        Map<NearCacheBenchmark.Row, Map<NearCacheBenchmark.Kind, List<Double>>> rounds = new EnumMap<>(Map.of(
+                NearCacheBenchmark.Row.READ_AGAIN,
                 new EnumMap<>(Map.of(
-                        Clients.Kind.CONCORD, List.of(900.0, 200.0, 300.0),
-                        Clients.Kind.HAZELCAST, List.of(90_000.0, 80_000.0, 70_000.0))),
-                Clients.Row.FIRST_READS,
-                new EnumMap<>(Map.of(Clients.Kind.CONCORD, List.of(60_000.0)))));
-        assertThat(new Sheet("", "", "", Clients.figures(rounds)).toMarkdown()).isEqualTo("""
+                        NearCacheBenchmark.Kind.CONCORD, List.of(900.0, 200.0, 300.0),
+                        NearCacheBenchmark.Kind.HAZELCAST, List.of(90_000.0, 80_000.0, 70_000.0))),
+                NearCacheBenchmark.Row.FIRST_READS,
+                new EnumMap<>(Map.of(NearCacheBenchmark.Kind.CONCORD, List.of(60_000.0)))));
+        assertThat(new FigureTable("", "", "", NearCacheBenchmark.figures(rounds)).toMarkdown()).isEqualTo("""
                         |  | Concord | Hazelcast |
                         |---|---|---|
                         | get of a key that was read before, 1 thread | 300 ns | 80.0 µs |
@@ -156,7 +156,7 @@ class PageTest {
     }
 
     @Test
-    void resultsOfJmh() {
+    void convertsJmhResults() {
         assertThat(JmhResults.figures("""
                         "Benchmark","Mode","Threads","Samples","Score","Score Error (99.9%)","Unit","Param: cache","Param: entities","Param: provider","Param: system","Param: type"
                         "io.concordcache.benchmarks.jmh.OneJvm.get","avgt",1,5,63.000000,1.000000,"ns/op",,,,CONCORD,STRING

@@ -48,7 +48,7 @@ class ApiPageTest {
     }
 
     @Test
-    void everyOtherPackageSaysThatItIsInternal() throws IOException {
+    void nonApiPackagesAreDocumentedAsInternal() throws IOException {
         List<String> api = api();
         for (String module : PRODUCT_MODULES) {
             Path base = ROOT.resolve(module).resolve("src/main/java/io/concordcache");

@@ -117,7 +117,7 @@ class ExamplesTest {
     }
 
     @Test
-    void replayGeneratesAWorkloadAndSaysSo() {
+    void replayReportsThatItGeneratesAWorkload() {
         assertThat(replay("--requests", "5000", "--max-entries", "100")).isZero();
         assertThat(printed())
                 .contains("generated, Zipf", "hit ratio", "of a plain Caffeine cache")

@@ -99,7 +99,7 @@ class PersistenceTest {
     }
 
     @Test
-    void aRunningCacheManagerLendsItsStore() {
+    void aRunningCacheManagerSharesItsStore() {
         URI uri = URI.create("concord:local?cluster.name=lent");
         CacheManager manager = Caching.getCachingProvider().getCacheManager(uri, null);
         Cache<String, String> cache = manager.createCache(

@@ -113,13 +113,13 @@ class ReadmeTest {
     }
 
     @Test
-    void theDependencyIsThatOfTheProjectThatTheGateRuns() {
+    void theDocumentedDependencyMatchesTheTestedProject() {
         assertThat(lines(read(ROOT.resolve("examples/hello/pom.xml"))))
                 .contains(lines(blocks("README.md", "xml").get(0)));
     }
 
     @Test
-    void theFileOfTheFirstStepsStartsAManager(@TempDir Path temporary) throws IOException {
+    void theGettingStartedFileStartsAManager(@TempDir Path temporary) throws IOException {
         String yaml = blocks(START, "yaml")
                 .get(0)
                 .replace("/var/lib/concord", temporary.resolve("data").toString());

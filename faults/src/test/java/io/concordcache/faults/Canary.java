@@ -40,11 +40,11 @@ public enum Canary {
                     Fault.Kind.KILL_LEADER)),
     /** Changes do not invalidate clients' near-cache entries. */
     SKIP_INVALIDATION(
-            Map.of("io/concordcache/raft/near/NearCopies", List.of("changed")),
+            Map.of("io/concordcache/raft/near/BoundedStalenessCache", List.of("changed")),
             List.of(Fault.Kind.CUT_CLIENT, Fault.Kind.TRANSFER)),
     /** A client serves linearizable reads from invalidated near-cache entries. */
     IGNORED_DROPS(
-            Map.of("io/concordcache/raft/lease/LeasedCopies", List.of("drop")),
+            Map.of("io/concordcache/raft/lease/LeasedNearCache", List.of("drop")),
             List.of(Fault.Kind.CUT_CLIENT, Fault.Kind.TRANSFER)),
     /** A member acknowledges a log entry before its clients have invalidated the affected keys. */
     EARLY_CONFIRM(
@@ -57,26 +57,26 @@ public enum Canary {
     /** A follower acknowledges entries whose write is pending or has failed. */
     EARLY_ANSWER(
             Map.of(
-                    "io/concordcache/raft/ratis/transport/FollowerLog",
+                    "io/concordcache/raft/ratis/transport/FollowerAckGuard",
                     List.of("append/settled"),
-                    "io/concordcache/raft/ratis/transport/FollowerLog$RatisServer",
+                    "io/concordcache/raft/ratis/transport/FollowerAckGuard$RatisServer",
                     List.of("hasWritten")),
             List.of(Fault.Kind.AWAY_AND_DISK, Fault.Kind.AWAY_AND_STALL)),
     /** A member keeps serving lease reads from its old state while it installs a snapshot. */
     LOAD_UNDER_LEASE(
             Map.of("io/concordcache/raft/ratis/statemachine/RatisStateMachine", List.of("pause/revoke")),
             List.of(Fault.Kind.SNAPSHOT_UNDER_LEASE),
-            ReadLease.LONG);
+            ReadLeaseOption.LONG);
 
     private final Map<String, List<String>> guards;
     private final List<Fault.Kind> faults;
-    private final ReadLease lease;
+    private final ReadLeaseOption lease;
 
     Canary(Map<String, List<String>> guards, List<Fault.Kind> faults) {
-        this(guards, faults, ReadLease.SHORT);
+        this(guards, faults, ReadLeaseOption.SHORT);
     }
 
-    Canary(Map<String, List<String>> guards, List<Fault.Kind> faults, ReadLease lease) {
+    Canary(Map<String, List<String>> guards, List<Fault.Kind> faults, ReadLeaseOption lease) {
         this.guards = guards;
         this.faults = faults;
         this.lease = lease;
@@ -96,16 +96,16 @@ public enum Canary {
     }
 
     /** Returns the default read lease for this canary. */
-    ReadLease lease() {
+    ReadLeaseOption lease() {
         return lease;
     }
 
     static Canary parse(String text) {
         return Arrays.stream(values())
-                .filter(each -> Text.lower(each).equals(text))
+                .filter(each -> ReportText.lower(each).equals(text))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("unknown canary " + text + "; expected one of "
-                        + Arrays.stream(values()).map(Text::lower).collect(Collectors.joining(", "))));
+                        + Arrays.stream(values()).map(ReportText::lower).collect(Collectors.joining(", "))));
     }
 
     /** The Java agent that removes the safeguards. */

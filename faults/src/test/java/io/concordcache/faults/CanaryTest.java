@@ -21,12 +21,12 @@ class CanaryTest {
     /** Otherwise the agent would silently leave a guard in place. */
     @ParameterizedTest
     @EnumSource
-    void eachGuardIsWhereTheAgentLooksForIt(Canary canary) throws Exception {
+    void theAgentFindsEachGuard(Canary canary) throws Exception {
         for (Map.Entry<String, List<String>> guard : canary.guards().entrySet()) {
             byte[] content = content(guard.getKey());
             assertThat(Canary.without(guard.getValue(), content)).isNotEqualTo(content);
         }
-        assertThat(Canary.parse(Text.lower(canary))).isEqualTo(canary);
+        assertThat(Canary.parse(ReportText.lower(canary))).isEqualTo(canary);
     }
 
     @Test
@@ -74,7 +74,7 @@ class CanaryTest {
     }
 
     @Test
-    void methodsThatAreGuardsReturnAtOnce() throws Exception {
+    void guardMethodsAreStubbedOut() throws Exception {
         byte[] without = Canary.without(
                 List.of("may", "upTo", "known", "check", "remember/forget", "remember/last"),
                 content(Guarded.class.getName().replace('.', '/')));

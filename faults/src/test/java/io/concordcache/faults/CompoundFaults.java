@@ -1,7 +1,7 @@
 package io.concordcache.faults;
 
-import io.concordcache.faults.Injector.Injected;
-import io.concordcache.faults.Injector.ViolationException;
+import io.concordcache.faults.FaultInjector.Injected;
+import io.concordcache.faults.FaultInjector.ViolationException;
 import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.cluster.Disks;
 import java.io.IOException;
@@ -55,10 +55,10 @@ final class CompoundFaults {
 
     private static final long FEED_WRITE_MILLIS = 4_000;
 
-    private final Nodes nodes;
-    private final Injector injector;
+    private final NodeProcesses nodes;
+    private final FaultInjector injector;
 
-    CompoundFaults(Nodes nodes, Injector injector) {
+    CompoundFaults(NodeProcesses nodes, FaultInjector injector) {
         this.nodes = nodes;
         this.injector = injector;
     }
@@ -91,12 +91,12 @@ final class CompoundFaults {
         List<String> away = others.subList(0, others.size() / 2);
         List<String> followers = others.subList(others.size() / 2, others.size());
         away.forEach(this::end);
-        Injector.await("writes without " + away, RECALL_SECONDS, () -> ok(leader, "fill 1 1"));
+        FaultInjector.await("writes without " + away, RECALL_SECONDS, () -> ok(leader, "fill 1 1"));
         long began = System.nanoTime();
         for (String id : followers) {
             bad.begins(nodes.failingDisk(id));
         }
-        Injector.pause(millis);
+        FaultInjector.pause(millis);
         if (kills) {
             followers.forEach(nodes::kill);
         }
@@ -113,7 +113,7 @@ final class CompoundFaults {
         for (String id : nodes.membersBut(leader)) {
             readWrittenSince(id, began);
         }
-        Injector.awaitUp(leader, back);
+        FaultInjector.awaitUp(leader, back);
         return new Injected(
                 String.join(" ", away) + ", " + String.join(" ", followers) + ", " + leader,
                 healed,
@@ -135,7 +135,7 @@ final class CompoundFaults {
 
     /** Reads the keys written since this time. */
     private void readWrittenSince(String id, long since) {
-        Injector.await(id + " reads what was written before", RECALL_SECONDS, () -> ok(id, "recall " + since));
+        FaultInjector.await(id + " reads what was written before", RECALL_SECONDS, () -> ok(id, "recall " + since));
     }
 
     // Loss of a majority
@@ -148,14 +148,14 @@ final class CompoundFaults {
             lost.remove(0);
         }
         lost.subList(0, minority).forEach(this::lose);
-        Injector.await("writes without " + lost.subList(0, minority), RECALL_SECONDS, () -> ok(left, "fill 1 1"));
+        FaultInjector.await("writes without " + lost.subList(0, minority), RECALL_SECONDS, () -> ok(left, "fill 1 1"));
         lost.subList(minority, lost.size()).forEach(this::lose);
         List<CompletableFuture<String>> starts = lost.stream().map(nodes::start).toList();
         long began = System.nanoTime();
         List<String> with =
                 nodes.members().stream().filter(id -> !lost.contains(id)).toList();
         // Only the member with the longest log accepts the command.
-        Injector.await(
+        FaultInjector.await(
                 with + " recover without " + lost,
                 RECALL_SECONDS,
                 () -> with.stream()
@@ -168,10 +168,10 @@ final class CompoundFaults {
         for (int i = 0; i < lost.size(); i++) {
             String id = lost.get(i);
             boolean isRenamed = !nodes.member(id).id().equals(id);
-            if (isRenamed && Injector.startResult(starts.get(i)).contains("start it with join")) {
+            if (isRenamed && FaultInjector.startResult(starts.get(i)).contains("start it with join")) {
                 unlisted.add(id);
             } else {
-                Injector.awaitUp(id, starts.get(i));
+                FaultInjector.awaitUp(id, starts.get(i));
             }
         }
         for (String id : unlisted) {
@@ -194,8 +194,8 @@ final class CompoundFaults {
         List<String> others = nodes.membersBut(left);
         for (String id : others) {
             end(id);
-            Injector.await(id + " ends", RECALL_SECONDS, () -> nodes.isAlive(id) ? null : "ended");
-            Injector.await("writes without " + id, RECALL_SECONDS, () -> ok(left, "fill 1 1"));
+            FaultInjector.await(id + " ends", RECALL_SECONDS, () -> nodes.isAlive(id) ? null : "ended");
+            FaultInjector.await("writes without " + id, RECALL_SECONDS, () -> ok(left, "fill 1 1"));
             Disks.delete(nodes.data(id));
         }
         return new Injected(String.join(" ", others), injector.restart(others), "");
@@ -211,7 +211,7 @@ final class CompoundFaults {
         nodes.all().forEach(other -> nodes.ask(other, "burst 1 1")); // then each knows the cache
         int taken = nodes.logged(SNAPSHOT_TAKEN);
         boolean stops = fault.at() % 2 == 0;
-        List<Injector.Link> links = Injector.links(List.of(id), nodes.membersBut(id));
+        List<FaultInjector.Link> links = FaultInjector.links(List.of(id), nodes.membersBut(id));
         injector.cut(links); // otherwise the missing entries may be buffered in its sockets
         if (stops) {
             nodes.signal(id, "STOP");
@@ -231,7 +231,7 @@ final class CompoundFaults {
                 .filter(said -> said.startsWith("ok "))
                 .mapToLong(said -> Long.parseLong(said.substring(3)))
                 .sum();
-        Injector.await("the cache " + cache + " is destroyed", RECALL_SECONDS, () -> ok(leader, "destroy " + cache));
+        FaultInjector.await("the cache " + cache + " is destroyed", RECALL_SECONDS, () -> ok(leader, "destroy " + cache));
         return new Injected(
                 id,
                 healed,
@@ -258,7 +258,7 @@ final class CompoundFaults {
                 resendWhenDone(asked, writer, "burst " + BURST + " " + BURST_BYTES);
             }
             resendWhenDone(asked, leader, "snapshot " + nodes.member(leader).id());
-            Injector.pause(LOOK_MILLIS);
+            FaultInjector.pause(LOOK_MILLIS);
         }
         return true;
     }
@@ -285,7 +285,7 @@ final class CompoundFaults {
         try {
             injector.restart(List.of(id));
             CompletableFuture<String> more = nodes.begin(nodes.clients().get(0), "large 2 " + size);
-            Injector.await(
+            FaultInjector.await(
                     id + " catches up through " + mbits + " Mbit/s with values of " + size + " bytes",
                     CATCH_UP_SECONDS,
                     () -> ok(id, "probe"));
@@ -330,7 +330,7 @@ final class CompoundFaults {
             }
         }
         for (String id : nodes.members()) {
-            Injector.await(
+            FaultInjector.await(
                     id + " writes a value of " + NEAR_THE_LIMIT_BYTES + " bytes when all have the same limit again",
                     RECALL_SECONDS,
                     () -> writeLarge(id).equals("ok 1") ? "" : null);
@@ -349,15 +349,15 @@ final class CompoundFaults {
     /** Partitions clients from all followers. Their writes must continue, whichever member serves their change feed. */
     Injected cutFeed() {
         String heir = nodes.membersBut(injector.leader()).get(0); // clients stick to the member that last responded
-        Injector.await(heir + " leads", RECALL_SECONDS, () -> {
+        FaultInjector.await(heir + " leads", RECALL_SECONDS, () -> {
             String unused = nodes.ask(
                     nodes.clients().get(0), "transfer " + nodes.member(heir).id());
             return injector.leader().equals(heir) ? heir : null;
         });
-        List<Injector.Link> links = Injector.links(nodes.clients(), nodes.membersBut(heir));
+        List<FaultInjector.Link> links = FaultInjector.links(nodes.clients(), nodes.membersBut(heir));
         injector.cut(links);
         try {
-            Injector.pause(FEED_MILLIS);
+            FaultInjector.pause(FEED_MILLIS);
             long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FEED_WRITE_MILLIS);
             List<String> said = new ArrayList<>();
             for (String client : nodes.clients()) {

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 
 /**
- * One fault of a {@link Plan}.
+ * One fault of a {@link FaultPlan}.
  *
  * @param number starts at 1
  * @param at selects the target member, counted cyclically from the leader (0), if the kind leaves a choice
@@ -133,7 +133,7 @@ record Fault(int number, Kind kind, int at, long restMillis, long lengthMillis, 
 
         /** Returns the name used in reports and on the command line. */
         String text() {
-            return Text.lower(this);
+            return ReportText.lower(this);
         }
     }
 

@@ -21,21 +21,21 @@ class FaultRunIT {
     @Timeout(2_400)
     void historiesStayConsistentUnderFaults() throws Exception {
         long seed = Long.getLong("faults.seed", System.nanoTime() & 0xffffff);
-        Run.Amount quick = Mode.QUICK.enough();
-        Run.Amount quarter = new Run.Amount(MOST_SECONDS, quick.faults() / 4, quick.operations() / 4);
-        Run.Amount amount = SECONDS == null ? quarter : Run.Amount.ofSeconds(SECONDS);
-        Report report = Run.of(
-                new Run.Settings(
+        FaultRun.Amount quick = RunMode.QUICK.enough();
+        FaultRun.Amount quarter = new FaultRun.Amount(MOST_SECONDS, quick.faults() / 4, quick.operations() / 4);
+        FaultRun.Amount amount = SECONDS == null ? quarter : FaultRun.Amount.ofSeconds(SECONDS);
+        RunReport report = FaultRun.of(
+                new FaultRun.Settings(
                         seed,
                         3,
                         2,
                         amount,
                         RATE,
-                        Mode.QUICK.kinds(),
-                        Mode.QUICK.longestMillis(),
-                        Mode.QUICK.longestStopMillis(),
+                        RunMode.QUICK.kinds(),
+                        RunMode.QUICK.longestMillis(),
+                        RunMode.QUICK.longestStopMillis(),
                         Canary.NONE,
-                        ReadLease.SHORT,
+                        ReadLeaseOption.SHORT,
                         false,
                         2,
                         Path.of("target", "faults", "it").toAbsolutePath(),

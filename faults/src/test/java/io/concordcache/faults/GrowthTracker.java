@@ -27,9 +27,9 @@ final class GrowthTracker {
         samples.remove(process);
     }
 
-    List<Report.Growth> all() {
-        List<Report.Growth> all = new ArrayList<>();
-        samples.forEach((process, of) -> of.forEach((what, list) -> all.add(new Report.Growth(
+    List<RunReport.Growth> all() {
+        List<RunReport.Growth> all = new ArrayList<>();
+        samples.forEach((process, of) -> of.forEach((what, list) -> all.add(new RunReport.Growth(
                 process,
                 what,
                 list.size(),

@@ -20,7 +20,7 @@ final class Main {
     private static final int RATE = 2_400;
     private static final long CANARY_SECONDS = 240;
 
-    private Mode mode = Mode.QUICK;
+    private RunMode mode = RunMode.QUICK;
     private boolean merges;
     private @Nullable Long seed;
     private int members = 3;
@@ -28,7 +28,7 @@ final class Main {
     private int rate = RATE;
     private @Nullable List<Fault.Kind> kinds;
     private Canary canary = Canary.NONE;
-    private @Nullable ReadLease lease;
+    private @Nullable ReadLeaseOption lease;
     private @Nullable Path output;
     private final List<Path> others = new ArrayList<>();
 
@@ -63,7 +63,7 @@ final class Main {
             String word = words.remove();
             switch (word) {
                 case "--quick", "--nightly", "--soak" ->
-                    mode = Mode.valueOf(word.substring(2).toUpperCase(Locale.ROOT));
+                    mode = RunMode.valueOf(word.substring(2).toUpperCase(Locale.ROOT));
                 case "--merge" -> merges = true;
                 case "--seed" -> seed = number(word, words);
                 case "--seconds" -> seconds = number(word, words);
@@ -74,7 +74,7 @@ final class Main {
                             .map(Fault.Kind::parse)
                             .toList();
                 case "--canary" -> canary = Canary.parse(value(word, words));
-                case "--read-lease" -> lease = ReadLease.parse(value(word, words));
+                case "--read-lease" -> lease = ReadLeaseOption.parse(value(word, words));
                 case "--output" -> output = Path.of(value(word, words));
                 default -> {
                     if (word.startsWith("-") || !merges) {
@@ -113,13 +113,13 @@ final class Main {
 
     private Path output() {
         Path root = Path.of(System.getProperty("faults.output", "target/faults"));
-        return output != null ? output : root.resolve(Text.lower(canary == Canary.NONE ? mode : canary));
+        return output != null ? output : root.resolve(ReportText.lower(canary == Canary.NONE ? mode : canary));
     }
 
-    private Run.Settings settings(long ofSeed, Run.Amount amount, List<Fault.Kind> of, Path to) {
-        StringBuilder repeat = new StringBuilder("faults/run --").append(Text.lower(mode));
+    private FaultRun.Settings settings(long ofSeed, FaultRun.Amount amount, List<Fault.Kind> of, Path to) {
+        StringBuilder repeat = new StringBuilder("faults/run --").append(ReportText.lower(mode));
         if (canary != Canary.NONE) {
-            repeat.append(" --canary ").append(Text.lower(canary));
+            repeat.append(" --canary ").append(ReportText.lower(canary));
         }
         if (members != 3) {
             repeat.append(" --members ").append(members);
@@ -132,12 +132,12 @@ final class Main {
                     .append(String.join(
                             ",", kinds.stream().map(Fault.Kind::text).toList()));
         }
-        ReadLease leased = lease != null ? lease : canary == Canary.NONE ? ReadLease.of(ofSeed) : canary.lease();
+        ReadLeaseOption leased = lease != null ? lease : canary == Canary.NONE ? ReadLeaseOption.of(ofSeed) : canary.lease();
         repeat.append(" --read-lease ").append(leased.text());
-        if (mode == Mode.NIGHTLY || seconds != null) {
+        if (mode == RunMode.NIGHTLY || seconds != null) {
             repeat.append(" --seconds ").append(amount.seconds()); // one part
         }
-        return new Run.Settings(
+        return new FaultRun.Settings(
                 ofSeed,
                 members,
                 CLIENTS,
@@ -148,8 +148,8 @@ final class Main {
                 mode.longestStopMillis(),
                 canary,
                 leased,
-                mode == Mode.SOAK,
-                mode == Mode.SOAK || canary != Canary.NONE ? 0 : APPLICATIONS,
+                mode == RunMode.SOAK,
+                mode == RunMode.SOAK || canary != Canary.NONE ? 0 : APPLICATIONS,
                 to,
                 repeat.toString());
     }
@@ -159,16 +159,16 @@ final class Main {
     }
 
     private int parts() throws IOException {
-        Run.Amount amount = seconds == null ? mode.part() : Run.Amount.ofSeconds(seconds);
+        FaultRun.Amount amount = seconds == null ? mode.part() : FaultRun.Amount.ofSeconds(seconds);
         List<Fault.Kind> of = kinds == null ? mode.kinds() : kinds;
-        Report all = null;
+        RunReport all = null;
         for (int part = 0; part < MOST_PARTS; part++) {
             List<Fault.Kind> kindsOfPart = kinds == null ? ofSeed(of, firstSeed(part)) : of;
-            Path to = mode == Mode.NIGHTLY ? output().resolve("part-" + (part + 1)) : output();
-            Report report = Run.of(settings(firstSeed(part), amount, kindsOfPart, to), System.out);
+            Path to = mode == RunMode.NIGHTLY ? output().resolve("part-" + (part + 1)) : output();
+            RunReport report = FaultRun.of(settings(firstSeed(part), amount, kindsOfPart, to), System.out);
             all = all == null ? report : all.and(report);
             // A repeated run, or one with an explicit duration, has a single part.
-            if (mode != Mode.NIGHTLY || !report.isGood() || seconds != null || isEnough(all)) {
+            if (mode != RunMode.NIGHTLY || !report.isGood() || seconds != null || isEnough(all)) {
                 break;
             }
         }
@@ -192,18 +192,18 @@ final class Main {
         return drawn + part;
     }
 
-    private boolean isEnough(Report report) {
+    private boolean isEnough(RunReport report) {
         return mode.enough()
                 .isReached(report.faults().size(), report.operations().all());
     }
 
-    private void write(Report report) throws IOException {
+    private void write(RunReport report) throws IOException {
         Files.createDirectories(output());
         Files.writeString(output().resolve("report.json"), report.json());
         Files.writeString(output().resolve("report.md"), report.markdown());
     }
 
-    private int ended(Report report) {
+    private int ended(RunReport report) {
         if (!report.growth().isEmpty()) {
             report.growth()
                     .forEach(each -> System.out.printf(
@@ -224,7 +224,7 @@ final class Main {
         if (seconds == null && kinds == null && !isEnough(report)) {
             System.out.println("INCOMPLETE: " + report.summary() + "; at least "
                     + mode.enough().faults() + " faults and "
-                    + Text.count(mode.enough().operations()) + " operations are required; repeat with "
+                    + ReportText.count(mode.enough().operations()) + " operations are required; repeat with "
                     + report.repeat());
             return 1;
         }
@@ -233,13 +233,13 @@ final class Main {
     }
 
     private int merge() throws IOException {
-        Report all = null;
+        RunReport all = null;
         for (Path each : others) {
             Path file = each.resolve("report.json");
             if (!Files.exists(file)) {
                 throw new IllegalArgumentException("there is no report in " + each);
             }
-            Report report = Report.parse(Files.readString(file));
+            RunReport report = RunReport.parse(Files.readString(file));
             all = all == null ? report : all.and(report);
         }
         write(all);
@@ -247,11 +247,11 @@ final class Main {
     }
 
     private int canary() throws IOException {
-        Run.Amount amount = Run.Amount.ofSeconds(seconds == null ? CANARY_SECONDS : seconds);
+        FaultRun.Amount amount = FaultRun.Amount.ofSeconds(seconds == null ? CANARY_SECONDS : seconds);
         List<Fault.Kind> of = kinds == null ? canary.faults() : kinds;
-        Report report = Run.of(settings(firstSeed(), amount, of, output()), System.out);
+        RunReport report = FaultRun.of(settings(firstSeed(), amount, of, output()), System.out);
         boolean found = report.anomalies().stream().anyMatch(each -> each.kind().equals("violation"));
-        System.out.println((found ? "found: " : "NOT FOUND: ") + Text.lower(canary) + ", " + report.summary()
+        System.out.println((found ? "found: " : "NOT FOUND: ") + ReportText.lower(canary) + ", " + report.summary()
                 + "; repeat with " + report.repeat());
         return found ? 0 : 1;
     }

@@ -16,7 +16,7 @@ class ManualTest {
     private static final Pattern COMMAND = Pattern.compile("(?m)^faults/run ([^#\n]*)");
 
     @Test
-    void eachCommandIsUnderstood() throws IOException {
+    void eachDocumentedCommandParses() throws IOException {
         Path page = Path.of("").toAbsolutePath().getParent().resolve("docs/faults.md");
         List<String> commands = COMMAND.matcher(Files.readString(page))
                 .results()

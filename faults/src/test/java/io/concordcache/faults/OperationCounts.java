@@ -54,7 +54,7 @@ final class OperationCounts {
         if (again || op.level() == Op.Level.COPY || op.outcome() == Op.Outcome.UNKNOWN) {
             return; // already counted, here or through failed()
         }
-        byKind.merge(Text.lower(op.kind()), 1L, Long::sum);
+        byKind.merge(ReportText.lower(op.kind()), 1L, Long::sum);
         at(process, op.ended()).done++;
         if (op.outcome() == Op.Outcome.OK) {
             done++;
@@ -79,8 +79,8 @@ final class OperationCounts {
         at(process, nanos).done++;
     }
 
-    Report.Operations total() {
-        return new Report.Operations(done, conditionFailed, notDone, unknown, new TreeMap<>(byKind));
+    RunReport.Operations total() {
+        return new RunReport.Operations(done, conditionFailed, notDone, unknown, new TreeMap<>(byKind));
     }
 
     List<String> processes() {

@@ -15,12 +15,12 @@ class OperationMixTest {
     }
 
     @Test
-    void followsFromItsSeed() {
+    void isDeterministicForASeed() {
         assertThat(steps(7, 1_000)).isEqualTo(steps(7, 1_000)).isNotEqualTo(steps(8, 1_000));
     }
 
     @Test
-    void asksForEachActionAsOftenAsItsWeightSays() {
+    void actionFrequenciesMatchTheirWeights() {
         int count = 100_000;
         Map<OperationMix.Action, Integer> counts = new EnumMap<>(OperationMix.Action.class);
         int weights = 0;

@@ -1,6 +1,6 @@
 package io.concordcache.faults;
 
-import io.concordcache.faults.loads.Ledger;
+import io.concordcache.faults.loads.SharedVersionLedger;
 import io.concordcache.hibernate.stress.PostgreSql;
 import io.concordcache.raft.cluster.Child;
 import io.concordcache.raft.cluster.Commands;
@@ -35,11 +35,11 @@ final class StaleLoadRun implements AutoCloseable {
     /** Added to the rest between faults, since most faults stall all callers. */
     private static final long REST_MILLIS = 3_000;
 
-    private final Plan plan;
-    private final Nodes nodes;
-    private final Injector injector;
+    private final FaultPlan plan;
+    private final NodeProcesses nodes;
+    private final FaultInjector injector;
     private final Path ledgerFile;
-    private final Ledger ledger;
+    private final SharedVersionLedger ledger;
     private final String url;
     private final Child database;
     private final Thread shutdownHook = new Thread(this::end, "end");
@@ -54,11 +54,11 @@ final class StaleLoadRun implements AutoCloseable {
         Disks.delete(output);
         Path work = Files.createDirectories(output.resolve("work"));
         Path logs = output.resolve("logs");
-        this.plan = new Plan(seed, KINDS, Mode.QUICK.longestMillis(), Mode.QUICK.longestStopMillis());
+        this.plan = new FaultPlan(seed, KINDS, RunMode.QUICK.longestMillis(), RunMode.QUICK.longestStopMillis());
         this.ledgerFile = work.resolve("ledger");
-        this.ledger = new Ledger(ledgerFile);
-        this.nodes = new Nodes(work, logs, 3, 1, 1, seed, Canary.NONE, System.nanoTime());
-        this.injector = new Injector(nodes, (from, until) -> {});
+        this.ledger = new SharedVersionLedger(ledgerFile);
+        this.nodes = new NodeProcesses(work, logs, 3, 1, 1, seed, Canary.NONE, System.nanoTime());
+        this.injector = new FaultInjector(nodes, (from, until) -> {});
         int host = nodes.otherHosts().get(0);
         String address = nodes.network().member(host).host();
         List<String> command = new ArrayList<>(nodes.network().in(host));
@@ -68,14 +68,14 @@ final class StaleLoadRun implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
-    Ledger ledger() {
+    SharedVersionLedger ledger() {
         return ledger;
     }
 
     /** Starts the cluster, and the applications once it has this feature level. */
     void start(int level) {
         for (String id : nodes.members()) {
-            nodes.set(id, "read-lease", ReadLease.SHORT.text());
+            nodes.set(id, "read-lease", ReadLeaseOption.SHORT.text());
             nodes.set(id, "feature-level", String.valueOf(level));
         }
         injector.restart(nodes.members());
@@ -89,13 +89,13 @@ final class StaleLoadRun implements AutoCloseable {
         long start = System.nanoTime();
         while (!isDone.getAsBoolean() && since(start).compareTo(limit) < 0) {
             Fault fault = plan.next();
-            Injector.pause(REST_MILLIS + fault.restMillis());
+            FaultInjector.pause(REST_MILLIS + fault.restMillis());
             String target = injector.inject(fault, unused -> {}).target();
             awaitApplications();
             System.out.printf(
                     "%4d s %,10d reads  fault %d: %s %s%n",
                     since(start).toSeconds(),
-                    ledger.total(Ledger.Count.READS),
+                    ledger.total(SharedVersionLedger.Count.READS),
                     fault.number(),
                     fault.kind().text(),
                     target);
@@ -120,12 +120,12 @@ final class StaleLoadRun implements AutoCloseable {
     private void awaitAnswer(String id, String command, String expected) {
         String[] said = {""};
         try {
-            Injector.await(id + " answers " + command, RECOVERY_SECONDS, () -> {
+            FaultInjector.await(id + " answers " + command, RECOVERY_SECONDS, () -> {
                 said[0] = nodes.ask(id, command);
                 return said[0].equals(expected) ? expected : null;
             });
-        } catch (Injector.ViolationException e) {
-            throw new Injector.ViolationException(e.getMessage() + "; it said: " + said[0]);
+        } catch (FaultInjector.ViolationException e) {
+            throw new FaultInjector.ViolationException(e.getMessage() + "; it said: " + said[0]);
         }
     }
 

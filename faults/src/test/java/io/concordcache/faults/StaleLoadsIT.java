@@ -2,8 +2,8 @@ package io.concordcache.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.faults.loads.Ledger;
-import io.concordcache.faults.loads.Ledger.Count;
+import io.concordcache.faults.loads.SharedVersionLedger;
+import io.concordcache.faults.loads.SharedVersionLedger.Count;
 import io.concordcache.faults.loads.LoadPath;
 import io.concordcache.raft.core.FeatureLevel;
 import java.io.IOException;
@@ -30,7 +30,7 @@ class StaleLoadsIT {
 
     @Test
     void noReadIsStale() throws IOException {
-        Ledger ledger;
+        SharedVersionLedger ledger;
         try (StaleLoadRun run = newRun("guarded")) {
             ledger = run.ledger();
             run.start(FeatureLevel.LATEST);
@@ -61,7 +61,7 @@ class StaleLoadsIT {
     @Test
     void withoutTheGuardAStaleReadIsFoundWithinAMinute() throws IOException {
         try (StaleLoadRun run = newRun("canary")) {
-            Ledger ledger = run.ledger();
+            SharedVersionLedger ledger = run.ledger();
             run.start(FeatureLevel.INITIAL);
             Duration untilFound = run.injectUntil(() -> ledger.total(Count.STALE) > 0, CANARY_LIMIT);
             run.injectUntil(

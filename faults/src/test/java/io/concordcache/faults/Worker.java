@@ -1,6 +1,6 @@
 package io.concordcache.faults;
 
-import io.concordcache.faults.Keys.Key;
+import io.concordcache.faults.KeySelector.Key;
 import io.concordcache.jcache.CacheOutcomeUnknownException;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.CacheUnavailableException;
@@ -36,7 +36,7 @@ import java.util.function.Supplier;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
 
-/** Executes the operations of a {@link OperationMix} sequentially at a fixed rate, and records them in a {@link Journal}. */
+/** Executes the operations of a {@link OperationMix} sequentially at a fixed rate, and records them in a {@link OperationJournal}. */
 final class Worker implements Runnable {
     /** The staleness bound of near-cache entries, which the checker also uses. */
     static final Duration COPY_AGE = Duration.ofSeconds(1);
@@ -52,7 +52,7 @@ final class Worker implements Runnable {
     private static final int CLEARS = 3;
 
     /** The state shared by all workers of a process. */
-    record Context(Caches caches, Keys keys, boolean isClient, Path journals, long pauseNanos) {
+    record Context(ObservedCaches caches, KeySelector keys, boolean isClient, Path journals, long pauseNanos) {
         CacheStore store() {
             return caches.store();
         }
@@ -69,7 +69,7 @@ final class Worker implements Runnable {
     private final OperationMix mix;
     private final Map<Long, EntryReader> readers = new HashMap<>();
     private final Map<Bytes, Remembered> remembered = new HashMap<>();
-    private Journal journal;
+    private OperationJournal journal;
     private long epoch;
     private long generation = -1;
     private long written;
@@ -81,12 +81,12 @@ final class Worker implements Runnable {
         this.session = session;
         this.place = place;
         this.mix = mix;
-        this.epoch = Keys.epoch(place.keys.generation(System.nanoTime()));
+        this.epoch = KeySelector.epoch(place.keys.generation(System.nanoTime()));
         this.journal = journal();
     }
 
-    private Journal journal() {
-        return new Journal(place.journals.resolve(session + "-" + epoch + ".ops"));
+    private OperationJournal journal() {
+        return new OperationJournal(place.journals.resolve(session + "-" + epoch + ".ops"));
     }
 
     void end() {
@@ -177,8 +177,8 @@ final class Worker implements Runnable {
             generation = is;
             remembered.clear();
         }
-        if (Keys.epoch(is) != epoch) {
-            epoch = Keys.epoch(is);
+        if (KeySelector.epoch(is) != epoch) {
+            epoch = KeySelector.epoch(is);
             readers.values().forEach(EntryReader::close);
             readers.clear();
             journal.close();
@@ -428,7 +428,7 @@ final class Worker implements Runnable {
 
     private List<Key> all(Key one) {
         List<Key> all = new ArrayList<>();
-        String prefix = Keys.groupOf(one.name()) + ".";
+        String prefix = KeySelector.groupOf(one.name()) + ".";
         int spare = (Integer.parseInt(one.name().substring(prefix.length()))
                 / one.group().slots());
         for (int slot = 0; slot < one.group().slots(); slot++) {

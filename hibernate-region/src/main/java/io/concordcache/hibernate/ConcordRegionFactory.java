@@ -3,7 +3,7 @@ package io.concordcache.hibernate;
 import io.concordcache.hibernate.access.DomainDataRegionImpl;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.ValueCodec;
-import io.concordcache.hibernate.config.FailurePolicy;
+import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.QueryResultsRegionImpl;
@@ -116,7 +116,7 @@ public final class ConcordRegionFactory implements RegionFactory {
                             + " nodes; set it to false");
         }
         RegionSettings settings = RegionSettings.of(configValues);
-        if (settings.onUnavailable() == FailurePolicy.OUTBOX && options.isMultiTenancyEnabled()) {
+        if (settings.onUnavailable() == LockFailurePolicy.OUTBOX && options.isMultiTenancyEnabled()) {
             throw new CacheException(
                     RegionSettings.PREFIX
                             + "on-unavailable=outbox needs a single database, but each tenant has its own; use fail or degrade");
@@ -161,7 +161,7 @@ public final class ConcordRegionFactory implements RegionFactory {
             unopened.clear();
             isReady = true;
         }
-        if (settings().onUnavailable() == FailurePolicy.OUTBOX && store.outbox() == null) {
+        if (settings().onUnavailable() == LockFailurePolicy.OUTBOX && store.outbox() == null) {
             store.setOutbox(JdbcOutbox.start(factory, OutboxRow.class, store, settings()));
         }
     }

@@ -247,7 +247,7 @@ class RecoveryTest {
     }
 
     @Test
-    void aWriteWhoseEndIsNeverReportedStopsReadsOnlyForTheLockTimeout() {
+    void anAbandonedWriteStopsReadsOnlyForTheLockTimeout() {
         lockTimeout = "1s";
         start("degrade");
         failNextLock();

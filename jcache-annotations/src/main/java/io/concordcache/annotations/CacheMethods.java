@@ -17,7 +17,7 @@ public final class CacheMethods implements AutoCloseable {
     private final MethodMeters meters;
     private final @Nullable MethodCounters counters;
     private final NamedCacheResolverFactory namedCaches;
-    private final ResultHandler.Shared shared;
+    private final CacheResultHandler.Shared shared;
     private final Map<Class<?>, Map<Method, PreparedMethod<?>>> prepared = new ConcurrentHashMap<>();
 
     /**
@@ -28,7 +28,7 @@ public final class CacheMethods implements AutoCloseable {
      */
     public CacheMethods(Components components, AnnotationSettings settings, @Nullable MethodMeters meters) {
         this.components = components;
-        this.shared = new ResultHandler.Shared(
+        this.shared = new CacheResultHandler.Shared(
                 new TransactionScopes(components),
                 new AsyncCompletions(),
                 new SingleFlight(),
@@ -92,7 +92,7 @@ public final class CacheMethods implements AutoCloseable {
 
     /** A method whose handlers are created at its first call. */
     private final class PreparedMethod<A extends Annotation> {
-        private record Handlers<A extends Annotation>(ResultHandler<A> results, ChangeHandler<A> changes) {}
+        private record Handlers<A extends Annotation>(CacheResultHandler<A> results, PutRemoveHandler<A> changes) {}
 
         private final CacheMethod<A> method;
         private volatile @Nullable Handlers<A> handlers;
@@ -110,8 +110,8 @@ public final class CacheMethods implements AutoCloseable {
             if (made == null) {
                 ResolvedMethod<A> resolved = new ResolvedMethod<>(method, components, namedCaches, meters);
                 made = new Handlers<>(
-                        new ResultHandler<>(resolved, shared),
-                        new ChangeHandler<>(resolved, shared.transactions(), shared.completions()));
+                        new CacheResultHandler<>(resolved, shared),
+                        new PutRemoveHandler<>(resolved, shared.transactions(), shared.completions()));
                 handlers = made;
             }
             return made;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.marshal.ClassFilter;
-import io.concordcache.raft.marshal.KeyTypes;
+import io.concordcache.raft.marshal.StableKeyTypes;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -83,7 +83,7 @@ class MethodKeyTest {
 
     @ParameterizedTest
     @MethodSource("golden")
-    void textsStayAsTheyAre(Object[] parameters, String text) {
+    void keyTextsAreStable(Object[] parameters, String text) {
         assertThat(MethodKey.of(parameters)).hasToString(text);
     }
 
@@ -188,7 +188,7 @@ class MethodKeyTest {
         byte[] bytes = marshaller.marshal(key);
         assertThat(bytes).isEqualTo(marshaller.marshal(MethodKey.of("anna", new TreeSet<>(List.of(1, 2)))));
         assertThat(marshaller.unmarshal(bytes)).isEqualTo(key);
-        assertThat(KeyTypes.equalKeysGiveEqualBytes(MethodKey.class)).isTrue();
+        assertThat(StableKeyTypes.equalKeysGiveEqualBytes(MethodKey.class)).isTrue();
         // The text, plus 49 bytes of type information.
         assertThat(bytes).hasSize(key.text().length() + 49);
     }

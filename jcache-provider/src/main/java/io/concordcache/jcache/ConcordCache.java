@@ -4,7 +4,7 @@ import io.concordcache.jcache.event.EventDispatcher;
 import io.concordcache.jcache.management.CacheStatistics;
 import io.concordcache.jcache.operation.CacheClient;
 import io.concordcache.jcache.operation.EntryCodec;
-import io.concordcache.jcache.operation.Failures;
+import io.concordcache.jcache.operation.ExceptionTranslator;
 import io.concordcache.jcache.operation.LoadCounters;
 import io.concordcache.jcache.operation.ProcessorPath;
 import io.concordcache.jcache.operation.ReadPath;
@@ -80,7 +80,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     /** The timestamp of the cache's creation, or 0 if this manager has opened a cache of this name before. */
     private final long createdStamp;
 
-    private final OpenCache<K, V> open;
+    private final CacheComponents<K, V> open;
     private final EntryCodec<K, V> binding;
     private final ReadPath<K, V> reads;
     private final WritePath<K, V> writes;
@@ -91,11 +91,11 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
             ConcordCacheManager manager,
             CacheInfo info,
             ConcordConfiguration<K, V> configuration,
-            UserObjects<K, V> objects) {
+            CacheCallbacks<K, V> objects) {
         this.manager = manager;
         this.deferred = manager.deferred();
         this.name = info.definition().name();
-        open = new OpenCache<>(this, manager, info, configuration, objects);
+        open = new CacheComponents<>(this, manager, info, configuration, objects);
         createdStamp = manager.isFirstOpening(name) ? info.id() : 0;
         binding = open.binding;
         reads = open.reads;
@@ -105,7 +105,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     }
 
     /** Returns the components behind this facade. */
-    final OpenCache<K, V> open() {
+    final CacheComponents<K, V> open() {
         return open;
     }
 
@@ -202,7 +202,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
                                 ? known
                                 : new CacheLoaderException("loadAll failed", e));
             }
-            var unused = Failures.userCause(e);
+            var unused = ExceptionTranslator.userCause(e);
             return;
         }
         if (listener != null) {

@@ -2,8 +2,8 @@ package io.concordcache.jcache;
 
 import io.concordcache.jcache.management.CacheBeans;
 import io.concordcache.jcache.operation.ExpiryEvaluator;
-import io.concordcache.jcache.operation.Failures;
-import io.concordcache.jcache.operation.UserObjectFactory;
+import io.concordcache.jcache.operation.ExceptionTranslator;
+import io.concordcache.jcache.operation.UserCallbackFactory;
 import io.concordcache.raft.config.CacheNames;
 import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.config.ConcordSettings;
@@ -71,7 +71,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private final PendingStore pendingStore;
     private final ExecutorService executor;
     private final ManagerCleanup cleanup;
-    private final Map<String, OpenCache<?, ?>> caches = new ConcurrentHashMap<>();
+    private final Map<String, CacheComponents<?, ?>> caches = new ConcurrentHashMap<>();
     private final Set<String> everOpened = ConcurrentHashMap.newKeySet();
     private final Map<String, Set<Type>> declaredTypes = new ConcurrentHashMap<>();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -240,16 +240,16 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
                 throw new CacheException("cache '" + cacheName + "' already exists in this cache manager");
             }
             CacheSettings cacheSettings = settings.cacheSettings(cacheName);
-            Marshalling.requireLibraries(cacheName, cacheSettings);
+            MarshallerSelector.requireLibraries(cacheName, cacheSettings);
             ConcordConfiguration<K, V> byCode = ConcordConfiguration.of(configuration);
             ConcordConfiguration<K, V> complete = withTtlFromSettings(byCode, cacheSettings);
             Type[] genericTypes = ConcordConfiguration.genericTypes(configuration);
             if (genericTypes.length == 2) {
                 declareValueType(cacheName, genericTypes[1]);
             }
-            try (UserObjectFactory factory =
-                    new UserObjectFactory(cacheName)) { // before anything is written to the store
-                UserObjects<K, V> objects = UserObjects.of(complete, factory);
+            try (UserCallbackFactory factory =
+                    new UserCallbackFactory(cacheName)) { // before anything is written to the store
+                CacheCallbacks<K, V> objects = CacheCallbacks.of(complete, factory);
                 DefinitionRequest request = DefinitionTranslator.request(
                         cacheName, complete, !byCode.isEternal(), objects.expiry(), settings);
                 CacheCreator creation = new CacheCreator(node().store(), poller());
@@ -262,7 +262,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         }
     }
 
-    private void register(OpenCache<?, ?> cache, CacheInfo info) {
+    private void register(CacheComponents<?, ?> cache, CacheInfo info) {
         DefinitionPoller poller = poller();
         poller.recordBaseline(info);
         cache.applyDefinition(info);
@@ -270,7 +270,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         poller.add(this);
     }
 
-    List<OpenCache<?, ?>> openCaches() {
+    List<CacheComponents<?, ?>> openCaches() {
         return List.copyOf(caches.values());
     }
 
@@ -281,13 +281,13 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
 
     /** Returns null unless this manager has the cache open. */
     @Nullable
-    OpenCache<?, ?> openCache(String cacheName) {
+    CacheComponents<?, ?> openCache(String cacheName) {
         return caches.get(cacheName);
     }
 
     /** Returns whether the cache is open. Closes it if another node has destroyed it. */
     private boolean hasOpen(String cacheName) {
-        OpenCache<?, ?> opened = caches.get(cacheName);
+        CacheComponents<?, ?> opened = caches.get(cacheName);
         if (opened == null) {
             return false;
         }
@@ -312,7 +312,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         try {
             return call.get();
         } catch (StoreException e) {
-            throw Failures.translate(e, cacheName);
+            throw ExceptionTranslator.translate(e, cacheName);
         }
     }
 
@@ -368,12 +368,12 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     /** Returns the open cache, opening it if it exists in the store; null if it does not exist. */
     private @Nullable Cache<?, ?> open(String cacheName, Function<String, @Nullable CacheInfo> lookup) {
         Objects.requireNonNull(cacheName, "the cache name is null");
-        OpenCache<?, ?> opened = caches.get(cacheName);
+        CacheComponents<?, ?> opened = caches.get(cacheName);
         if (opened != null && !opened.isGone()) {
             return opened.facade;
         }
         synchronized (caches) {
-            OpenCache<?, ?> still = hasOpen(cacheName) ? caches.get(cacheName) : null;
+            CacheComponents<?, ?> still = hasOpen(cacheName) ? caches.get(cacheName) : null;
             if (still != null) {
                 return still.facade;
             }
@@ -419,11 +419,11 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         return cache(
                 info,
                 configuration,
-                UserObjects.of(ExpiryEvaluator.of(info.definition().expiry(), policy)));
+                CacheCallbacks.of(ExpiryEvaluator.of(info.definition().expiry(), policy)));
     }
 
     private <K, V> ConcordCache<K, V> cache(
-            CacheInfo info, ConcordConfiguration<K, V> configuration, UserObjects<K, V> objects) {
+            CacheInfo info, ConcordConfiguration<K, V> configuration, CacheCallbacks<K, V> objects) {
         Tracing tracing = node().store().tracing();
         return tracing == null
                 ? new ConcordCache<>(this, info, configuration, objects)
@@ -452,7 +452,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     public void destroyCache(String cacheName) {
         checkOpen();
         Objects.requireNonNull(cacheName, "the cache name is null");
-        OpenCache<?, ?> opened = caches.get(cacheName);
+        CacheComponents<?, ?> opened = caches.get(cacheName);
         if (opened != null) {
             opened.close();
         }
@@ -463,10 +463,10 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         }
     }
 
-    private OpenCache<?, ?> existing(String cacheName) {
+    private CacheComponents<?, ?> existing(String cacheName) {
         checkOpen();
         Objects.requireNonNull(cacheName, "the cache name is null");
-        OpenCache<?, ?> cache = caches.get(cacheName);
+        CacheComponents<?, ?> cache = caches.get(cacheName);
         if (cache == null) {
             throw new CacheException("cache '" + cacheName + "' is not open in this cache manager");
         }
@@ -496,7 +496,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         }
     }
 
-    void unregister(OpenCache<?, ?> cache) {
+    void unregister(CacheComponents<?, ?> cache) {
         caches.remove(cache.facade.getName(), cache);
     }
 
@@ -507,7 +507,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             return;
         }
         deferred.close();
-        caches.values().forEach(OpenCache::close);
+        caches.values().forEach(CacheComponents::close);
         NodeRegistry.Node open = pendingStore.nodeIfOpen();
         if (open != null) {
             poller(open).remove(this);

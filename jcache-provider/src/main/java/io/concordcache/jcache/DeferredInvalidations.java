@@ -1,6 +1,6 @@
 package io.concordcache.jcache;
 
-import io.concordcache.jcache.operation.Failures;
+import io.concordcache.jcache.operation.ExceptionTranslator;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.log.Log;
@@ -137,7 +137,7 @@ public final class DeferredInvalidations {
                 pending.flushing().unlock();
             }
         } catch (StoreException e) {
-            throw Failures.translate(e, cacheName);
+            throw ExceptionTranslator.translate(e, cacheName);
         }
     }
 
@@ -178,7 +178,7 @@ public final class DeferredInvalidations {
 
     /** Returns false if the keys cannot be removed individually. */
     private boolean invalidateKeys(String cacheName, Map<Object, Object> sent) {
-        OpenCache<?, ?> cache = manager.openCache(cacheName);
+        CacheComponents<?, ?> cache = manager.openCache(cacheName);
         if (cache == null) {
             return false;
         }
@@ -197,7 +197,7 @@ public final class DeferredInvalidations {
                 var unused = store.execute(new Command.Clear(info.id()));
             }
         } catch (StoreException e) {
-            throw Failures.translate(e, cacheName);
+            throw ExceptionTranslator.translate(e, cacheName);
         }
     }
 

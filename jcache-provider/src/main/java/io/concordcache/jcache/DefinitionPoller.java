@@ -87,7 +87,7 @@ final class DefinitionPoller {
     }
 
     private void pollOnce() {
-        List<OpenCache<?, ?>> open = new ArrayList<>(); // collected first: the response may lack caches opened later
+        List<CacheComponents<?, ?>> open = new ArrayList<>(); // collected first: the response may lack caches opened later
         synchronized (this) {
             managers.forEach(manager -> open.addAll(manager.openCaches()));
         }
@@ -96,7 +96,7 @@ final class DefinitionPoller {
         }
         List<CacheInfo> all = store.caches();
         logChanges(all);
-        for (OpenCache<?, ?> cache : open) {
+        for (CacheComponents<?, ?> cache : open) {
             cache.applyDefinition(
                     all.stream().filter(cache::matches).findFirst().orElse(null));
         }

@@ -21,7 +21,7 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
 
     private record Read(Bytes key, Entry entry) {}
 
-    private final OpenCache<K, V> cache;
+    private final CacheComponents<K, V> cache;
     private final Iterator<Bytes> keys;
     private final Deque<Read> ahead = new ArrayDeque<>();
     /** The entry found by {@code hasNext}, which {@code next} must return even if it expires in between. */
@@ -31,7 +31,7 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
     private int chunkKeys = 1;
     private int largestValue = 1;
 
-    EntryIterator(OpenCache<K, V> cache) {
+    EntryIterator(CacheComponents<K, V> cache) {
         this.cache = cache;
         this.keys = cache.client.keys();
     }

@@ -25,7 +25,7 @@ final class TracedCache<K, V> extends ConcordCache<K, V> {
             ConcordCacheManager manager,
             CacheInfo info,
             ConcordConfiguration<K, V> configuration,
-            UserObjects<K, V> objects,
+            CacheCallbacks<K, V> objects,
             Tracing tracing) {
         super(manager, info, configuration, objects);
         this.tracing = tracing;
@@ -36,7 +36,7 @@ final class TracedCache<K, V> extends ConcordCache<K, V> {
             ConcordCacheManager manager,
             CacheInfo info,
             ConcordConfiguration<K, V> configuration,
-            UserObjects<K, V> objects,
+            CacheCallbacks<K, V> objects,
             Tracing tracing) {
         return new TracedCache<>(manager, info, configuration, objects, tracing);
     }

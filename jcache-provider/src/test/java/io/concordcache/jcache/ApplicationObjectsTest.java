@@ -142,7 +142,7 @@ class ApplicationObjectsTest {
 
     @ParameterizedTest
     @EnumSource
-    void compositeKeysHitNearAndSeeEachWrite(RolesFixture.Role role) {
+    void compositeKeysHitTheNearCacheAndSeeEachWrite(RolesFixture.Role role) {
         Cache<Object, Object> cache = cache(role);
         Cache<Object, Object> writer = elsewhere(role, cache);
         for (Object key : List.of(new SimpleKey("eu", 7L), new SimpleKey(List.of(1, 2), 5000L, 5000L))) {

@@ -104,7 +104,7 @@ class CacheBehaviourTest extends JCacheFixture {
     }
 
     @Test
-    void aProcessorThatThrowsLeavesTheEntry() {
+    void aProcessorThatThrowsLeavesTheEntryUnchanged() {
         Cache<String, Integer> cache = create(types());
         cache.put("k", 1);
         assertThatThrownBy(() -> cache.invoke("k", (entry, arguments) -> {
@@ -154,7 +154,7 @@ class CacheBehaviourTest extends JCacheFixture {
     }
 
     @Test
-    void aWriterThatFailsLeavesTheCache() {
+    void aWriterThatFailsLeavesTheCacheUnchanged() {
         Writer writer = new Writer();
         Cache<String, Integer> cache = create(types().writeThrough(new SingletonFactory<>(writer)));
         for (Consumer<Cache<String, Integer>> call : List.<Consumer<Cache<String, Integer>>>of(

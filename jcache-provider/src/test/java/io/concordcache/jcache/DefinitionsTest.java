@@ -119,7 +119,7 @@ class DefinitionsTest extends JCacheFixture {
     }
 
     @Test
-    void theLogSaysWhatChanged() {
+    void logsTheChangedProperties() {
         Cache<String, Integer> before = opened(MAX_ENTRIES, "10");
         assertThat(before.isClosed()).isFalse();
         try (LogLines log = new LogLines("io.concordcache")) {

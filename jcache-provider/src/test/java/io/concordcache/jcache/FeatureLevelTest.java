@@ -46,7 +46,7 @@ class FeatureLevelTest {
     }
 
     @Test
-    void anExistingDirectoryKeepsItsLevelUntilTheSettingRaisesItForGood(@TempDir Path directory) {
+    void anExistingDirectoryKeepsItsLevelUntilTheSettingRaisesItPermanently(@TempDir Path directory) {
         String disk = "durability=disk&directory=" + directory;
         try (CacheManager manager =
                 provider.getCacheManager(URI.create("concord:local?feature-level=1&" + disk), null)) {

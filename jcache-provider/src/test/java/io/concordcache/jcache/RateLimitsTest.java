@@ -193,7 +193,7 @@ class RateLimitsTest {
     }
 
     @Test
-    void requestsOfOneInstanceThatShareCallsAreCountedAlike() throws Exception {
+    void batchedRequestsAreCountedExactly() throws Exception {
         start();
         List<Future<?>> running = new ArrayList<>();
         for (CacheManager manager : managers) {

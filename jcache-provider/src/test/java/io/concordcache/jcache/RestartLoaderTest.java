@@ -97,7 +97,7 @@ class RestartLoaderTest {
     }
 
     @Test
-    void theContextLoaderWhereNothingIsDeclared() throws Exception {
+    void usesTheContextLoaderWithoutDeclaredTypes() throws Exception {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(new Restarted());

@@ -79,7 +79,7 @@ class SettingEffectsTest {
 
     @ParameterizedTest
     @EnumSource
-    void aSettingIsObservedOrReported(Role role) throws IOException {
+    void eachSettingTakesEffectOrIsReportedAsIgnored(Role role) throws IOException {
         List<String> problems = new ArrayList<>();
         for (List<Probe> group : groups()) {
             Map<String, String> without = new TreeMap<>();

@@ -66,7 +66,7 @@ class SlowListenerTest {
     }
 
     @Test
-    void aBlockedListenerLosesEventsAndThatOfAnotherCacheDoesNot() {
+    void aBlockedListenerLosesEventsWithoutAffectingOtherCaches() {
         Cache<Integer, String> slow = cache("slow");
         Cache<Integer, String> fast = cache("fast");
         RolesFixture.Gate gate = new RolesFixture.Gate();

@@ -241,7 +241,7 @@ class SpringUseTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void valuesOfSpring(boolean listens) throws IOException {
+    void springValues(boolean listens) throws IOException {
         CacheManager manager = listens ? member("values-listens") : manager("values");
         Cache<Object, Object> cache = cache(manager, "values");
         var user = User.withUsername("anna").password("x").roles("A", "B").build();
@@ -283,7 +283,7 @@ class SpringUseTest {
     }
 
     @Test
-    void bucketsOfTokens() throws Exception {
+    void tokenBuckets() throws Exception {
         Cache<String, byte[]> cache = manager("buckets")
                 .createCache(
                         "buckets", new MutableConfiguration<String, byte[]>().setTypes(String.class, byte[].class));

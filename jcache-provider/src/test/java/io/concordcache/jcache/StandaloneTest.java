@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** The status, health and statistics that a manager reports for a single node. */
 class StandaloneTest extends JCacheFixture {
     @Test
-    void itsStatusIsThatOfOneMember() {
+    void reportsTheStatusOfOneMember() {
         Cache<String, Integer> cache = create(types());
         cache.put("a", 1);
         ClusterStatus status = manager.unwrap(ClusterAdmin.class).status();
@@ -42,7 +42,7 @@ class StandaloneTest extends JCacheFixture {
     }
 
     @Test
-    void thereIsNoClusterToChange() {
+    void rejectsClusterOperations() {
         ClusterAdmin admin = manager.unwrap(ClusterAdmin.class);
         assertThatThrownBy(() -> admin.transferLeadership(null)).hasMessageContaining("is a single node");
         assertThatThrownBy(() -> admin.removeMember("member")).hasMessageContaining("is a single node");

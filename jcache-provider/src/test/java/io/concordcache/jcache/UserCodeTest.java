@@ -184,7 +184,7 @@ class UserCodeTest extends JCacheFixture {
 
     @ParameterizedTest
     @MethodSource("anything")
-    void aFilterThatThrowsIsLikeItsListener(Thrown thrown) {
+    void aFilterFailureIsHandledLikeAListenerFailure(Thrown thrown) {
         Recorder behind = new Recorder();
         Recorder other = new Recorder();
         Cache<String, Integer> cache = create(types());

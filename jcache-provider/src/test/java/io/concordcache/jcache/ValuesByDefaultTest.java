@@ -130,7 +130,7 @@ class ValuesByDefaultTest {
 
     @ParameterizedTest
     @EnumSource
-    void implementationsOfTheTypesOfFields(At at) {
+    void implementationsOfFieldTypes(At at) {
         Cache<Integer, Order> orders = cache(at, Integer.class, Order.class);
         orders.put(1, new Order());
         assertThat(orders.get(1).payment.label()).isEqualTo("card 17");
@@ -166,7 +166,7 @@ class ValuesByDefaultTest {
 
     @ParameterizedTest
     @EnumSource
-    void classesOfTheApplicationInCachesWithoutTypes(At at) {
+    void applicationClassesInUntypedCaches(At at) {
         Product product = new Product("chair", List.of(new Card("1"), new Card("2")));
         assertThat(stored(at, product)).isEqualTo(product);
         assertThat(stored(at, List.of(product))).isEqualTo(List.of(product));
@@ -174,7 +174,7 @@ class ValuesByDefaultTest {
 
     @ParameterizedTest
     @EnumSource
-    void keysAndNullsOfSpring(At at) {
+    void springKeysAndNullValues(At at) {
         Cache<Object, Object> cache = cache(at, Object.class, Object.class);
         cache.put(SimpleKey.EMPTY, "none");
         cache.put(new SimpleKey("a", 1), "two");
@@ -218,7 +218,7 @@ class ValuesByDefaultTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void valuesOfLibrariesAndOfTheJdk(Object value) {
+    void libraryAndJdkValues(Object value) {
         assertThat(stored(At.ALONE, value)).isEqualTo(value);
         assertThat(stored(At.MEMBER, value)).isEqualTo(value);
     }
@@ -244,7 +244,7 @@ class ValuesByDefaultTest {
 
     @ParameterizedTest
     @EnumSource
-    void collectionsOfHibernate(At at) {
+    void hibernateCollections(At at) {
         List<String> bag =
                 new PersistentBag<>(stub(SharedSessionContractImplementor.class), new ArrayList<>(List.of("a", "b")));
         Set<String> set = new PersistentSet<>(stub(SharedSessionContractImplementor.class), new HashSet<>(Set.of("a")));
@@ -257,7 +257,7 @@ class ValuesByDefaultTest {
 
     @ParameterizedTest
     @EnumSource
-    void pagesOfSpringData(At at) {
+    void springDataPages(At at) {
         Page<String> page = new PageImpl<>(List.of("a"), PageRequest.of(2, 10, Sort.by("name")), 31);
         assertThat(stored(at, page)).isEqualTo(page);
     }
@@ -276,7 +276,7 @@ class ValuesByDefaultTest {
 
     @ParameterizedTest
     @EnumSource
-    void valuesOfTheJdkInFields(At at) throws Exception {
+    void jdkValuesInFields(At at) throws Exception {
         Cache<String, Link> links = cache(at, String.class, Link.class);
         XMLGregorianCalendar since = DatatypeFactory.newInstance().newXMLGregorianCalendar("2024-02-29");
         links.put("a", new Link(new URL("http://anna@127.0.0.1:81/x?y#z"), Pattern.compile("a+b"), since));
@@ -290,7 +290,7 @@ class ValuesByDefaultTest {
     /** A message is serialized as bytes plus its class name, so its class must be declared. */
     @ParameterizedTest
     @EnumSource
-    void messagesOfProtobufThatAreDeclared(At at) {
+    void declaredProtobufMessages(At at) {
         Cache<String, StringValue> messages = cache(at, String.class, StringValue.class);
         messages.put("a", StringValue.of("b"));
         assertThat(messages.get("a")).isEqualTo(StringValue.of("b"));

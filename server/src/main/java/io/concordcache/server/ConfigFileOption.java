@@ -1,6 +1,6 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.config.CommandOption;
+import io.concordcache.raft.config.CliOption;
 import io.concordcache.raft.config.ConfigurationException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ final class ConfigFileOption {
      */
     static void checkOptions(CommandSpec spec, Map<String, String> options) {
         try {
-            CommandOption.check(options);
+            CliOption.check(options);
         } catch (ConfigurationException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }

@@ -2,7 +2,7 @@ package io.concordcache.server;
 
 import io.concordcache.raft.client.AdminClient;
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.config.CommandSettings;
+import io.concordcache.raft.config.CliSettings;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
@@ -79,7 +79,7 @@ final class ConnectionOptions {
     private ClientSettings settings() {
         Map<String, String> given = given();
         ConfigFileOption.checkOptions(spec, given);
-        ClientSettings settings = CommandSettings.load(SettingsLoader.ofThisProcess(), file.path(), given);
+        ClientSettings settings = CliSettings.load(SettingsLoader.ofThisProcess(), file.path(), given);
         return new ClientSettings(
                 settings.clusterName(),
                 settings.servers(),

@@ -1,7 +1,7 @@
 package io.concordcache.server;
 
 import io.concordcache.admin.AdminSettings;
-import io.concordcache.raft.config.CommandOption;
+import io.concordcache.raft.config.CliOption;
 import io.concordcache.raft.config.HostPort;
 import io.concordcache.raft.config.ServerSettings;
 import io.concordcache.raft.config.SettingsLoader;
@@ -42,8 +42,8 @@ import picocli.CommandLine.Spec;
             "  concord server --members a:7800,b:7800,c:7800 --member a:7800 --directory /var/lib/concord"
         })
 final class ServerCommand implements Callable<Integer> {
-    private static final Map<String, CommandOption> OPTIONS = ServerSettings.options().stream()
-            .collect(Collectors.toMap(CommandOption::key, Function.identity(), (one, same) -> one, LinkedHashMap::new));
+    private static final Map<String, CliOption> OPTIONS = ServerSettings.options().stream()
+            .collect(Collectors.toMap(CliOption::key, Function.identity(), (one, same) -> one, LinkedHashMap::new));
 
     @Spec
     private CommandSpec spec;

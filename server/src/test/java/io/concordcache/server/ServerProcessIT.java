@@ -100,7 +100,7 @@ class ServerProcessIT {
     }
 
     @Test
-    void threeServersServeCommandsAndSurviveTheirLeader() throws Exception {
+    void threeServersServeCommandsAndSurviveLeaderLoss() throws Exception {
         List<Integer> ports = freePorts(3);
         String members =
                 "a=127.0.0.1:" + ports.get(0) + ",b=127.0.0.1:" + ports.get(1) + ",c=127.0.0.1:" + ports.get(2);

@@ -285,7 +285,7 @@ class StartScriptTest {
     }
 
     @Test
-    void aServerLimitsTheArenasOfGlibcUnlessTheUserHasChosen() throws Exception {
+    void aServerLimitsGlibcArenasUnlessOverridden() throws Exception {
         assertThat(said(start("", exporting("MALLOC_ARENA_MAX= MALLOC_MMAP_THRESHOLD_="), "server")))
                 .contains("arenas=2 threshold=131072");
         assertThat(said(start("", exporting("MALLOC_ARENA_MAX=8"), "server"))).contains("arenas=8 ");
@@ -296,7 +296,7 @@ class StartScriptTest {
     }
 
     @Test
-    void aServerAsksForShortGcPausesUnlessTheUserHasChosen() throws Exception {
+    void aServerSetsAShortGcPauseTargetUnlessOverridden() throws Exception {
         assertThat(said(start("-XX:MaxGCPauseMillis=200", List.of(), "server")))
                 .containsSubsequence("-XX:MaxGCPauseMillis=50", "-XX:G1NewSizePercent=1", "-XX:MaxGCPauseMillis=200");
         assertThat(run()).doesNotContain("-XX:MaxGCPauseMillis");

@@ -55,7 +55,7 @@ class ActuatorTest {
     }
 
     @Test
-    void neitherIsNeeded() {
+    void worksWithoutActuatorAndMicrometer() {
         Boot.with()
                 .withUserConfiguration(Quotes.Application.class)
                 .withClassLoader(new FilteredClassLoader(

@@ -92,7 +92,7 @@ class CachesTest {
 
     @Test
     @SuppressWarnings("unchecked") // a class knows no type arguments
-    void aCacheThatAnotherInstanceHasMadeIsConfiguredHereToo(@TempDir Path directory) {
+    void aCacheCreatedByAnotherInstanceIsConfiguredLocally(@TempDir Path directory) {
         ApplicationContextRunner durable =
                 application.withPropertyValues("concord.durability=disk", "concord.directory=" + directory);
         durable.run(first -> {
@@ -139,7 +139,7 @@ class CachesTest {
 
     @Test
     @Timeout(60) // members wait for each other for two minutes
-    void beansDoNotWaitForTheStoreAndAnApplicationThatFailsEndsAtOnce() throws IOException {
+    void beansDoNotWaitForTheStoreAndAFailedStartExitsImmediately() throws IOException {
         List<String> members = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -175,7 +175,7 @@ class CachesTest {
     }
 
     @Test
-    void beansOfTheApplicationComeFirst() {
+    void applicationBeansTakePrecedence() {
         application
                 .withUserConfiguration(OwnJCacheManager.class)
                 .withPropertyValues("concord.nonsense=1") // nobody reads it
@@ -253,7 +253,7 @@ class CachesTest {
 
     @Test
     @SuppressWarnings("unchecked") // a class knows no type arguments
-    void customizersOfSpringBootCustomize() {
+    void appliesSpringBootCustomizers() {
         application
                 .withUserConfiguration(Boot.is4() ? Customized4.class : Customized3.class)
                 .run(context -> {

@@ -43,7 +43,7 @@ class DisabledTest {
                     "concord.hibernate.enabled=true");
 
     @Test
-    void thereIsNoBeanThreadOrCacheOfConcord() {
+    void createsNoConcordBeanThreadOrCache() {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         try (ConfigurableApplicationContext context = application.run()) {

@@ -282,7 +282,7 @@ class HibernateTest {
     }
 
     @Test
-    void itIsOffUnlessAskedFor() {
+    void isDisabledByDefault() {
         assertOff(application);
         // As in a test of the database alone, which has no store of the application.
         assertOff(application.withPropertyValues(

@@ -108,7 +108,7 @@ class MetadataTest {
     }
 
     @Test
-    void theFileSaysWhatTheTableSays() throws IOException {
+    void theMetadataFileMatchesTheSettingTable() throws IOException {
         String expected = metadata();
         if (Boolean.getBoolean("metadata.write")) {
             Files.writeString(FILE, expected);

@@ -124,7 +124,7 @@ class PropertiesTest {
     }
 
     @Test
-    void aVariableCountsForEachSpellingThatAPropertyNames() throws IOException {
+    void aVariableAppliesToEachConfiguredSpellingOfACacheName() throws IOException {
         ConcordSettings settings = settings("""
                 spring.cache.cache-names: user-profiles
                 concord.caches.userProfiles.max-entries: 5
@@ -144,7 +144,7 @@ class PropertiesTest {
     }
 
     @Test
-    void aMistypedVariableIsWarnedOf() throws IOException {
+    void warnsAboutAMistypedVariable() throws IOException {
         try (StarterWarnings log = new StarterWarnings("io.concordcache.raft.config")) {
             settings(
                     "",
@@ -160,7 +160,7 @@ class PropertiesTest {
     }
 
     @Test
-    void aWrongValueIsNamedWithItsPlaceAndTheRemedy() {
+    void anInvalidValueIsReportedWithItsOriginAndRemedy() {
         assertThat(catchThrowable(() -> described("concord:\n  operation-timeout: soon")))
                 .hasMessageContainingAll(
                         "concord.operation-timeout = 'soon'", " - 2:22) is not a duration", "allowed: 100ms to 1d");
@@ -181,7 +181,7 @@ class PropertiesTest {
     static class Application {}
 
     @Test
-    void anApplicationThatCannotStartSaysWhyInsteadOfAStackTrace(@TempDir Path directory) throws IOException {
+    void aFailedStartReportsItsCauseInsteadOfAStackTrace(@TempDir Path directory) throws IOException {
         assertThat(logOfFailure(directory.resolve("value"), "--concord.operation-timeout=soon"))
                 .contains("APPLICATION FAILED TO START")
                 .contains("Concord cannot start: concord.operation-timeout = 'soon' (", ") is not a duration\n")
@@ -194,7 +194,7 @@ class PropertiesTest {
 
     /** It has none of the variables of where the application runs. */
     @Test
-    void aBuildAheadOfTimeNeedsNoSettingsAndOpensNoStore(@TempDir Path directory) {
+    void anAotBuildNeedsNoSettingsAndOpensNoStore(@TempDir Path directory) {
         AbstractAotProcessor.Settings build = AbstractAotProcessor.Settings.builder()
                 .sourceOutput(directory.resolve("sources"))
                 .resourceOutput(directory.resolve("resources"))

@@ -128,7 +128,7 @@ class SessionsTest {
     }
 
     @Test
-    void customizersCustomize() {
+    void appliesCustomizers() {
         application.withUserConfiguration(Customized.class).run(context -> {
             ConcordSession session =
                     context.getBean(ConcordSessionRepository.class).createSession();

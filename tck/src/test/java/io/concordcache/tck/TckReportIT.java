@@ -60,7 +60,7 @@ class TckReportIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"surefire", "client", "member"})
-    void allTestsWereThereAndNoneFailed(String run) {
+    void allTestsRanAndPassed(String run) {
         assertThat(sum(run, "tests")).isEqualTo(491);
         assertThat(sum(run, "failures") + sum(run, "errors") + sum(run, "skipped"))
                 .isZero();

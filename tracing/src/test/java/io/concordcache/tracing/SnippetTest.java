@@ -29,7 +29,7 @@ class SnippetTest {
     }
 
     @Test
-    void theGuideShowsWhatRuns() throws IOException {
+    void theGuideMatchesTheTestedSnippet() throws IOException {
         List<String> snippets = SNIPPET.matcher(Files.readString(GUIDE))
                 .results()
                 .map(found -> lines(found.group(1)))
@@ -39,7 +39,7 @@ class SnippetTest {
     }
 
     @Test
-    void theSnippetMakesSpans() {
+    void theSnippetCreatesSpans() {
         try (SpanRecorder recorded = SpanRecorder.all()) {
             run(recorded.openTelemetry());
             assertThat(recorded.one("cache.put").getAttributes().get(ConcordTracing.COLLECTION))

@@ -1,9 +1,9 @@
 package io.concordcache.benchmarks.concord;
 
-import io.concordcache.benchmarks.member.Entries;
-import io.concordcache.benchmarks.member.JCacheEntries;
+import io.concordcache.benchmarks.member.CacheAdapter;
+import io.concordcache.benchmarks.member.JCacheAdapter;
 import io.concordcache.benchmarks.member.RaftStatus;
-import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.raft.store.ClusterAdmin;
@@ -29,10 +29,10 @@ public final class ConcordClientSubject implements Subject {
     private int servers;
 
     @Override
-    public void start(Seat seat) {
+    public void start(NodeAssignment seat) {
         servers = seat.members();
         String addresses =
-                seat.ports().stream().map(port -> Seat.HOST + ":" + port).collect(Collectors.joining(","));
+                seat.ports().stream().map(port -> NodeAssignment.HOST + ":" + port).collect(Collectors.joining(","));
         // Clients with the same URI share connections and near caches, so make each URI unique with an unused cache
         // name.
         String own = "?caches.of-client-" + NUMBER.incrementAndGet() + ".near-cache=on";
@@ -82,7 +82,7 @@ public final class ConcordClientSubject implements Subject {
     }
 
     @Override
-    public Entries open(ValueType type) {
-        return JCacheEntries.open(Objects.requireNonNull(manager, "not started"), type);
+    public CacheAdapter open(ValueType type) {
+        return JCacheAdapter.open(Objects.requireNonNull(manager, "not started"), type);
     }
 }

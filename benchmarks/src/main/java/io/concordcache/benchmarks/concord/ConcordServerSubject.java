@@ -1,7 +1,7 @@
 package io.concordcache.benchmarks.concord;
 
-import io.concordcache.benchmarks.member.Entries;
-import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.CacheAdapter;
+import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
 import java.io.PrintStream;
@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 public final class ConcordServerSubject implements Subject {
 
     /** Returns the value of the {@code members} setting. */
-    static String members(Seat seat) {
+    static String members(NodeAssignment seat) {
         return IntStream.range(0, seat.members())
-                .mapToObj(i -> id(i) + "=" + Seat.HOST + ":" + seat.ports().get(i))
+                .mapToObj(i -> id(i) + "=" + NodeAssignment.HOST + ":" + seat.ports().get(i))
                 .collect(Collectors.joining(","));
     }
 
@@ -27,7 +27,7 @@ public final class ConcordServerSubject implements Subject {
     }
 
     @Override
-    public void start(Seat seat) throws Exception {
+    public void start(NodeAssignment seat) throws Exception {
         CountDownLatch serves = new CountDownLatch(1);
         System.setOut(new PrintStream(System.err, true, StandardCharsets.UTF_8) {
             @Override
@@ -62,7 +62,7 @@ public final class ConcordServerSubject implements Subject {
     }
 
     @Override
-    public Entries open(ValueType type) {
+    public CacheAdapter open(ValueType type) {
         throw new UnsupportedOperationException("a server has no application");
     }
 }

@@ -1,9 +1,9 @@
 package io.concordcache.benchmarks.concord;
 
-import io.concordcache.benchmarks.member.Entries;
-import io.concordcache.benchmarks.member.JCacheEntries;
+import io.concordcache.benchmarks.member.CacheAdapter;
+import io.concordcache.benchmarks.member.JCacheAdapter;
 import io.concordcache.benchmarks.member.JCacheSubject;
-import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordConfiguration;
@@ -33,26 +33,26 @@ public final class ConcordSubject implements JCacheSubject {
     private boolean alone;
 
     @Override
-    public void start(Seat seat) {
+    public void start(NodeAssignment seat) {
         id = ConcordServerSubject.id(seat.number());
         alone = seat.members() == 1;
         manager = Caching.getCachingProvider(PROVIDER)
                 .getCacheManager(URI.create(alone ? aloneUri(seat) : uri(seat)), null);
     }
 
-    private static String aloneUri(Seat seat) {
+    private static String aloneUri(NodeAssignment seat) {
         String durability = System.getProperty(DURABILITY);
         return "concord:local" + (durability == null ? "" : "?" + storage(seat, durability));
     }
 
-    private static String storage(Seat seat, String durability) {
+    private static String storage(NodeAssignment seat, String durability) {
         String storage = "durability=" + durability;
         return durability.equals("memory")
                 ? storage
                 : storage + "&directory=" + seat.directory().resolve("data");
     }
 
-    private static String uri(Seat seat) {
+    private static String uri(NodeAssignment seat) {
         String members = ConcordServerSubject.members(seat);
         if (VOTERS != null) {
             String[] all = members.split(",");
@@ -65,8 +65,8 @@ public final class ConcordSubject implements JCacheSubject {
     }
 
     @Override
-    public Entries open(ValueType type) {
-        return new JCacheEntries(open(type.name(), type.javaType()));
+    public CacheAdapter open(ValueType type) {
+        return new JCacheAdapter(open(type.name(), type.javaType()));
     }
 
     private <V> Cache<String, V> open(String name, Class<V> type) {

@@ -35,6 +35,6 @@ public class FactoryStart {
     @Benchmark
     public SessionFactory start() {
         String url = "jdbc:h2:mem:" + UUID.randomUUID();
-        return SecondLevel.open(url, SecondLevel.settings(cache), "create");
+        return SessionFactoryFixture.open(url, SessionFactoryFixture.settings(cache), "create");
     }
 }

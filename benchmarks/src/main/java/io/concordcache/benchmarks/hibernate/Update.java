@@ -32,12 +32,12 @@ public class Update {
     @Param({"1", "100"})
     private int entities = 1;
 
-    private @Nullable SecondLevel opened;
+    private @Nullable SessionFactoryFixture opened;
     private long position;
 
     @Setup
     public void start() throws IOException {
-        SecondLevel level = new SecondLevel(cache);
+        SessionFactoryFixture level = new SessionFactoryFixture(cache);
         opened = level;
         level.fill();
     }
@@ -52,7 +52,7 @@ public class Update {
         SessionFactory factory = Objects.requireNonNull(opened).factory();
         factory.inTransaction(session -> {
             for (int i = 0; i < entities; i++) {
-                position = (position + 7919) % SecondLevel.ITEMS;
+                position = (position + 7919) % SessionFactoryFixture.ITEMS;
                 session.find(Item.class, position).stock++;
             }
         });

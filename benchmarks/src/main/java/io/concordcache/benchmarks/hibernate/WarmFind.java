@@ -30,24 +30,24 @@ public class WarmFind {
     @Param({"MEMBER_1", "MEMBER_2", "MEMBER_3", "EHCACHE"})
     private CacheKind cache = CacheKind.NONE;
 
-    private @Nullable SecondLevel opened;
+    private @Nullable SessionFactoryFixture opened;
     private @Nullable SessionFactory factory;
     private @Nullable Session session;
     private long position;
 
     @Setup
     public void start() throws IOException {
-        SecondLevel level = new SecondLevel(cache);
+        SessionFactoryFixture level = new SessionFactoryFixture(cache);
         opened = level;
         level.fill();
         SessionFactory chosen = level.factory();
         factory = chosen;
         session = chosen.openSession();
         chosen.getStatistics().setStatisticsEnabled(true);
-        for (int i = 0; i < 2 * SecondLevel.ITEMS; i++) {
+        for (int i = 0; i < 2 * SessionFactoryFixture.ITEMS; i++) {
             find();
         }
-        if (chosen.getStatistics().getSecondLevelCacheHitCount() < SecondLevel.ITEMS) {
+        if (chosen.getStatistics().getSecondLevelCacheHitCount() < SessionFactoryFixture.ITEMS) {
             throw new IllegalStateException("not cached: " + chosen.getStatistics());
         }
         chosen.getStatistics().setStatisticsEnabled(false);
@@ -60,7 +60,7 @@ public class WarmFind {
     }
 
     private long next() {
-        position = (position + 7919) % SecondLevel.ITEMS;
+        position = (position + 7919) % SessionFactoryFixture.ITEMS;
         return position;
     }
 

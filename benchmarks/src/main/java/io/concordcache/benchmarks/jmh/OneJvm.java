@@ -1,10 +1,10 @@
 package io.concordcache.benchmarks.jmh;
 
-import io.concordcache.benchmarks.Candidate;
-import io.concordcache.benchmarks.Directories;
-import io.concordcache.benchmarks.member.Entries;
-import io.concordcache.benchmarks.member.Load;
-import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.SystemUnderTest;
+import io.concordcache.benchmarks.LeftoverDirectories;
+import io.concordcache.benchmarks.member.CacheAdapter;
+import io.concordcache.benchmarks.member.WorkloadRunner;
+import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ public class OneJvm {
     private static final int VALUE_BYTES = 100;
 
     @Param({"CONCORD", "CAFFEINE_REFERENCE", "CAFFEINE", "EHCACHE", "CACHE2K"})
-    private Candidate system = Candidate.CONCORD;
+    private SystemUnderTest system = SystemUnderTest.CONCORD;
 
     @Param({"STRING", "LIST"})
     private ValueType type = ValueType.STRING;
@@ -48,7 +48,7 @@ public class OneJvm {
     private final String[] keys = new String[KEYS];
     private @Nullable Subject subject;
     private @Nullable Path directory;
-    private @Nullable Entries opened;
+    private @Nullable CacheAdapter opened;
     private Object value = "";
 
     /** A thread's position in the key sequence. */
@@ -69,12 +69,12 @@ public class OneJvm {
         subject = started;
         Path made = Files.createTempDirectory("concord-jmh-");
         directory = made;
-        started.start(new Seat(0, List.of(0), List.of(0), made));
-        Entries entries = started.open(type);
+        started.start(new NodeAssignment(0, List.of(0), List.of(0), made));
+        CacheAdapter entries = started.open(type);
         opened = entries;
-        Load.fill(entries, type, VALUE_BYTES, KEYS);
+        WorkloadRunner.fill(entries, type, VALUE_BYTES, KEYS);
         for (int i = 0; i < KEYS; i++) {
-            keys[i] = Load.key(i);
+            keys[i] = WorkloadRunner.key(i);
         }
         value = type.make(new SplittableRandom(1), VALUE_BYTES);
     }
@@ -85,11 +85,11 @@ public class OneJvm {
             subject.end();
         }
         if (directory != null) {
-            Directories.delete(directory);
+            LeftoverDirectories.delete(directory);
         }
     }
 
-    private Entries entries() {
+    private CacheAdapter entries() {
         return Objects.requireNonNull(opened, "not started");
     }
 

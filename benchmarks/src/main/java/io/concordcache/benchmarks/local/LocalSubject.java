@@ -1,8 +1,8 @@
 package io.concordcache.benchmarks.local;
 
-import io.concordcache.benchmarks.member.Entries;
-import io.concordcache.benchmarks.member.JCacheEntries;
-import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.CacheAdapter;
+import io.concordcache.benchmarks.member.JCacheAdapter;
+import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
 import javax.cache.CacheManager;
@@ -65,16 +65,16 @@ public abstract class LocalSubject implements Subject {
     }
 
     @Override
-    public void start(Seat seat) {
+    public void start(NodeAssignment seat) {
         manager = Caching.getCachingProvider(provider).getCacheManager();
     }
 
     @Override
-    public Entries open(ValueType type) {
+    public CacheAdapter open(ValueType type) {
         if (manager == null) {
             throw new IllegalStateException("not started");
         }
-        return new JCacheEntries(manager.createCache(type.name(), unbounded()));
+        return new JCacheAdapter(manager.createCache(type.name(), unbounded()));
     }
 
     MutableConfiguration<String, Object> unbounded() {

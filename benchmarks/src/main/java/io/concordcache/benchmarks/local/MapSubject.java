@@ -1,7 +1,7 @@
 package io.concordcache.benchmarks.local;
 
-import io.concordcache.benchmarks.member.Entries;
-import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.CacheAdapter;
+import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
 import java.nio.charset.StandardCharsets;
@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /** A plain JDK map with byte array values: the baseline for the heap overhead of the caches. */
 public final class MapSubject implements Subject {
     @Override
-    public void start(Seat seat) {}
+    public void start(NodeAssignment seat) {}
 
     @Override
-    public Entries open(ValueType type) {
+    public CacheAdapter open(ValueType type) {
         return new Bytes(new ConcurrentHashMap<>());
     }
 
-    private record Bytes(Map<String, byte[]> map) implements Entries {
+    private record Bytes(Map<String, byte[]> map) implements CacheAdapter {
         @Override
         public @Nullable Object get(String key) {
             byte[] value = map.get(key);

@@ -34,7 +34,7 @@ public final class LoadRace {
     private static final long WRITE_PAUSE_MILLIS = 10;
     private static final int VALUE_LENGTH = 100;
     private static final List<String> KEYS =
-            IntStream.range(0, Rows.COUNT).mapToObj("%016d"::formatted).toList();
+            IntStream.range(0, MappedFileDatabase.COUNT).mapToObj("%016d"::formatted).toList();
 
     /** How a reader fills the cache after a miss. */
     public enum Form {
@@ -73,12 +73,12 @@ public final class LoadRace {
     public record LoaderFactory(String database) implements Factory<CacheLoader<String, String>> {
         @Override
         public CacheLoader<String, String> create() {
-            return new Loader(new Rows(Path.of(database)));
+            return new Loader(new MappedFileDatabase(Path.of(database)));
         }
     }
 
     /** Reads the row and then sleeps, like a query with a slow response. */
-    private record Loader(Rows rows) implements CacheLoader<String, String> {
+    private record Loader(MappedFileDatabase rows) implements CacheLoader<String, String> {
         @Override
         public String load(String key) {
             String version = Long.toString(rows.version(Integer.parseInt(key)));
@@ -100,14 +100,14 @@ public final class LoadRace {
     }
 
     private final JCacheSubject subject;
-    private final Rows rows;
+    private final MappedFileDatabase rows;
     private final Loader loader;
     private final Cache<String, String> readThrough;
     private final Cache<String, String> plain;
 
     LoadRace(JCacheSubject subject, Path database) {
         this.subject = subject;
-        rows = new Rows(database);
+        rows = new MappedFileDatabase(database);
         loader = new Loader(rows);
         readThrough = subject.open(
                 "read-through",
@@ -150,7 +150,7 @@ public final class LoadRace {
     private Counts write(Cache<String, String> cache, long deadline) throws InterruptedException {
         long removals = 0;
         while (System.nanoTime() - deadline < 0) {
-            int row = ThreadLocalRandom.current().nextInt(Rows.COUNT);
+            int row = ThreadLocalRandom.current().nextInt(MappedFileDatabase.COUNT);
             long version = rows.update(row);
             cache.remove(KEYS.get(row));
             rows.acknowledge(row, version);
@@ -164,7 +164,7 @@ public final class LoadRace {
         long reads = 0;
         long stale = 0;
         while (System.nanoTime() - deadline < 0) {
-            int row = ThreadLocalRandom.current().nextInt(Rows.COUNT);
+            int row = ThreadLocalRandom.current().nextInt(MappedFileDatabase.COUNT);
             stale += readsStale(form, row) ? 1 : 0;
             reads++;
         }
@@ -176,7 +176,7 @@ public final class LoadRace {
      * load.
      */
     List<Integer> staleRows(Form form) {
-        return IntStream.range(0, Rows.COUNT)
+        return IntStream.range(0, MappedFileDatabase.COUNT)
                 .filter(row -> readsStale(form, row))
                 .boxed()
                 .toList();

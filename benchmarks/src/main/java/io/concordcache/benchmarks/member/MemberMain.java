@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The main class of a member or client process. Executes one command per input line until end of input. */
 public final class MemberMain {
     private final Subject subject;
-    private final Map<ValueType, Entries> caches = new EnumMap<>(ValueType.class);
+    private final Map<ValueType, CacheAdapter> caches = new EnumMap<>(ValueType.class);
     private GcLog gcLog;
     private @Nullable LoadRace race;
 
@@ -30,14 +30,14 @@ public final class MemberMain {
         this.gcLog = gcLog;
     }
 
-    /** Takes the class of the {@link Subject} and the {@link Seat}. */
+    /** Takes the class of the {@link Subject} and the {@link NodeAssignment}. */
     @SuppressWarnings(
             "CatchAndPrintStackTrace") // the stack trace goes to this process's log; the driver gets the message
     public static void main(String[] args) throws Exception {
         LogManager.getLogManager().reset();
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
         System.setOut(System.err); // some systems print banners
-        Seat seat = Seat.of(Arrays.asList(args).subList(1, args.length));
+        NodeAssignment seat = NodeAssignment.of(Arrays.asList(args).subList(1, args.length));
         MemberMain member = new MemberMain(
                 Class.forName(args[0])
                         .asSubclass(Subject.class)
@@ -45,9 +45,9 @@ public final class MemberMain {
                         .newInstance(),
                 new GcLog(seat.directory().resolve(GcLog.FILE), 0));
         try (BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-            String relay = System.getProperty(Relay.DIRECTORY);
+            String relay = System.getProperty(NamespaceRelay.DIRECTORY);
             if (relay != null) {
-                Relay unused = Relay.fromPorts(seat.ports(), Path.of(relay));
+                NamespaceRelay unused = NamespaceRelay.fromPorts(seat.ports(), Path.of(relay));
             }
             member.subject.start(seat);
             out.println("ok up");
@@ -84,7 +84,7 @@ public final class MemberMain {
             case "fill" -> {
                 ValueType type = ValueType.valueOf(words.get(1));
                 long first = words.size() > 4 ? Long.parseLong(words.get(4)) : 0;
-                Load.fill(cache(type), type, Integer.parseInt(words.get(2)), first, Long.parseLong(words.get(3)));
+                WorkloadRunner.fill(cache(type), type, Integer.parseInt(words.get(2)), first, Long.parseLong(words.get(3)));
                 yield "";
             }
             case "clear" -> {
@@ -92,11 +92,11 @@ public final class MemberMain {
                 yield "";
             }
             case "run" -> {
-                Task task = Task.of(line.substring("run ".length()));
-                yield new Load(cache(task.type()), task).run().toLine();
+                WorkloadSpec task = WorkloadSpec.of(line.substring("run ".length()));
+                yield new WorkloadRunner(cache(task.type()), task).run().toLine();
             }
             case "pace" ->
-                Pace.of(line.substring("pace ".length()))
+                FixedRateWorkload.of(line.substring("pace ".length()))
                         .run(cache(ValueType.STRING))
                         .toLine();
             case "put" ->
@@ -104,7 +104,7 @@ public final class MemberMain {
                         .run(cache(ValueType.STRING))
                         .toLine();
             case "hold" -> {
-                ((Crowd) subject).hold(Integer.parseInt(words.get(1)), words.get(2));
+                ((ClientGroup) subject).hold(Integer.parseInt(words.get(1)), words.get(2));
                 yield "";
             }
             case "race" -> race(words.subList(1, words.size()));
@@ -142,8 +142,8 @@ public final class MemberMain {
         };
     }
 
-    private Entries cache(ValueType type) {
-        Entries cache = caches.get(type);
+    private CacheAdapter cache(ValueType type) {
+        CacheAdapter cache = caches.get(type);
         if (cache == null) {
             throw new IllegalStateException("not open: " + type);
         }

@@ -21,7 +21,7 @@ public record RepeatedPut(String key, int valueBytes, long millis) {
         return new RepeatedPut(words[0], Integer.parseInt(words[1]), Long.parseLong(words[2]));
     }
 
-    TaskResult run(Entries entries) throws Exception {
+    WorkloadResult run(CacheAdapter entries) throws Exception {
         SplittableRandom random = new SplittableRandom();
         Histogram latencies = new Histogram(3);
         long start = System.nanoTime();
@@ -33,6 +33,6 @@ public record RepeatedPut(String key, int valueBytes, long millis) {
             now = System.nanoTime();
             latencies.recordValue(now - before);
         } while (now - start < TimeUnit.MILLISECONDS.toNanos(millis));
-        return new TaskResult(latencies.getTotalCount(), now - start, 1, latencies);
+        return new WorkloadResult(latencies.getTotalCount(), now - start, 1, latencies);
     }
 }

@@ -7,10 +7,10 @@ package io.concordcache.benchmarks.member;
 public interface Subject {
 
     /** Starts this member or client; returns when all members of its cluster serve. */
-    void start(Seat seat) throws Exception;
+    void start(NodeAssignment seat) throws Exception;
 
     /** Opens the unbounded cluster-wide cache for this value type. Called once per type. */
-    Entries open(ValueType type) throws Exception;
+    CacheAdapter open(ValueType type) throws Exception;
 
     /** Returns this member's role. */
     default Role role() throws Exception {

@@ -28,39 +28,39 @@ final class CacheReaders {
         this.cache = (ConcordCache<Integer, Long>) context.manager().createCache(context.name(), configuration.build());
     }
 
-    static Reader<?> get(Context context) {
+    static RowReader<?> get(Context context) {
         CacheReaders readers = new CacheReaders(context, readThrough(context));
         return readers.anyOf(readers::byGet);
     }
 
-    static Reader<?> getAll(Context context) {
+    static RowReader<?> getAll(Context context) {
         CacheReaders readers = new CacheReaders(context, readThrough(context));
         return readers.anyOf(readers::byGetAll);
     }
 
     /** Without read-through, so all entries come from {@code loadAll}. */
-    static Reader<?> loadAll(Context context) {
+    static RowReader<?> loadAll(Context context) {
         CacheReaders readers = new CacheReaders(context, plain().loader(loader(context)));
         return readers.anyOf(readers::byLoadAll);
     }
 
-    static Reader<?> invoke(Context context) {
+    static RowReader<?> invoke(Context context) {
         CacheReaders readers = new CacheReaders(context, readThrough(context));
         return readers.anyOf(readers::byInvoke);
     }
 
-    static Reader<?> getWithLoader(Context context) {
+    static RowReader<?> getWithLoader(Context context) {
         CacheReaders readers = new CacheReaders(context, plain());
         return readers.anyOf(readers::byGetWithLoader);
     }
 
-    static Reader<?> refreshAhead(Context context) {
+    static RowReader<?> refreshAhead(Context context) {
         CacheReaders readers = new CacheReaders(context, readThrough(context).refreshAfter(REFRESH_AFTER));
         return readers.anyOf(readers::byGet, readers::byGetWithLoader);
     }
 
     /** All the others on the same keys, where they wait for each other's loads. */
-    static Reader<?> mixed(Context context) {
+    static RowReader<?> mixed(Context context) {
         CacheReaders readers = new CacheReaders(context, readThrough(context).refreshAfter(REFRESH_AFTER));
         return readers.anyOf(
                 readers::byGet, readers::byGetAll, readers::byLoadAll, readers::byInvoke, readers::byGetWithLoader);
@@ -92,8 +92,8 @@ final class CacheReaders {
         }
     }
 
-    private Reader<Integer> anyOf(Reader.Read... reads) {
-        return new Reader<>(
+    private RowReader<Integer> anyOf(RowReader.Read... reads) {
+        return new RowReader<>(
                 cache, row -> row, rows -> reads[ThreadLocalRandom.current().nextInt(reads.length)].versions(rows));
     }
 

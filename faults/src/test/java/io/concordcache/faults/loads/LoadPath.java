@@ -13,11 +13,11 @@ public enum LoadPath {
     GET_WITH_LOADER(CacheReaders::getWithLoader),
     REFRESH_AHEAD(CacheReaders::refreshAhead),
     MIXED(CacheReaders::mixed),
-    CACHE_RESULT(context -> MethodReaders.of(context, "plain")),
-    COMPUTE_ONCE(context -> MethodReaders.of(context, "once")),
-    COMPUTE_ONCE_IN_CLUSTER(context -> MethodReaders.of(context, "onceInCluster")),
-    CACHE_RESULT_ASYNC(context -> MethodReaders.of(context, "plainAsync")),
-    COMPUTE_ONCE_ASYNC(context -> MethodReaders.of(context, "onceAsync")),
+    CACHE_RESULT(context -> CacheResultReaders.of(context, "plain")),
+    COMPUTE_ONCE(context -> CacheResultReaders.of(context, "once")),
+    COMPUTE_ONCE_IN_CLUSTER(context -> CacheResultReaders.of(context, "onceInCluster")),
+    CACHE_RESULT_ASYNC(context -> CacheResultReaders.of(context, "plainAsync")),
+    COMPUTE_ONCE_ASYNC(context -> CacheResultReaders.of(context, "onceAsync")),
     SPRING(context -> SpringReaders.of(context, SpringRepository::plain)),
     SPRING_SYNC(context -> SpringReaders.of(context, SpringRepository::sync)),
     SPRING_FUTURE(context -> SpringReaders.ofFuture(context, SpringRepository::future)),
@@ -35,16 +35,16 @@ public enum LoadPath {
      * @param loader the slow read of a row's version from the database
      * @param rows the database, for readers that need direct access
      */
-    record Context(CacheManager manager, String name, Function<Integer, Long> loader, Rows rows) {}
+    record Context(CacheManager manager, String name, Function<Integer, Long> loader, VersionTable rows) {}
 
     @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
-    private final Function<Context, Reader<?>> factory;
+    private final Function<Context, RowReader<?>> factory;
 
-    LoadPath(Function<Context, Reader<?>> factory) {
+    LoadPath(Function<Context, RowReader<?>> factory) {
         this.factory = factory;
     }
 
-    Reader<?> open(CacheManager manager, Function<Integer, Long> loader, Rows rows) {
+    RowReader<?> open(CacheManager manager, Function<Integer, Long> loader, VersionTable rows) {
         return factory.apply(new Context(manager, text(), loader, rows));
     }
 

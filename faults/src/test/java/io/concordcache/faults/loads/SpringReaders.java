@@ -44,20 +44,20 @@ final class SpringReaders {
         T call(SpringRepository repository, int row, Supplier<T> body);
     }
 
-    static Reader<?> of(Context context, Method<Long> method) {
+    static RowReader<?> of(Context context, Method<Long> method) {
         SpringRepository bean = repository(context.manager());
         return reader(
                 context, row -> method.call(bean, row, () -> context.loader().apply(row)), evicting(context));
     }
 
-    static Reader<?> ofFuture(Context context, Method<CompletableFuture<Long>> method) {
+    static RowReader<?> ofFuture(Context context, Method<CompletableFuture<Long>> method) {
         SpringRepository bean = repository(context.manager());
         return reader(
                 context, row -> method.call(bean, row, () -> load(context, row)).join(), evicting(context));
     }
 
     /** Calls and results are on event loops. */
-    static Reader<?> ofMono(Context context) {
+    static RowReader<?> ofMono(Context context) {
         SpringRepository bean = repository(context.manager());
         return reader(
                 context,
@@ -70,7 +70,7 @@ final class SpringReaders {
     }
 
     /** A reader caches from the snapshot of its transaction. A writer evicts first, and its change is visible only at the end. */
-    static Reader<?> inTransactions(Context context) {
+    static RowReader<?> inTransactions(Context context) {
         SpringRepository bean = repository(context.manager());
         return reader(
                 context,
@@ -104,12 +104,12 @@ final class SpringReaders {
         LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(TimeUnit.MILLISECONDS.toNanos(maxMillis)));
     }
 
-    private static Reader<Object> reader(Context context, IntToLongFunction read, IntToLongFunction update) {
+    private static RowReader<Object> reader(Context context, IntToLongFunction read, IntToLongFunction update) {
         Cache<Object, Object> cache = context.manager().getCache(context.name());
         if (cache == null) {
             cache = context.manager().createCache(context.name(), new MutableConfiguration<>());
         }
-        return new Reader<>(
+        return new RowReader<>(
                 cache, Integer::valueOf, rows -> Map.of(rows.get(0), read.applyAsLong(rows.get(0))), update);
     }
 

@@ -63,7 +63,7 @@ class EmbeddedFloodIT {
     }
 
     @Test
-    void itSurvivesWithDefaultSettingsAndSaysOnceWhyEachCacheEvicts() throws Exception {
+    void survivesWithDefaultSettingsAndLogsEachEvictionCauseOnce() throws Exception {
         assertThat(run(Flooding.class, "-Dheaps=2"))
                 .filteredOn(line -> line.contains("Cache 'flood-7' has started to evict"))
                 .doesNotHaveDuplicates()
@@ -93,7 +93,7 @@ class EmbeddedFloodIT {
 
         public static void main(String[] arguments) {
             try (CacheManager manager = Caching.getCachingProvider().getCacheManager()) {
-                Flood flood = new Flood(manager);
+                FloodWorkload flood = new FloodWorkload(manager);
                 while (flood.written() < Long.getLong("heaps") * HEAP) {
                     flood.writeBatch();
                 }

@@ -2,7 +2,7 @@ package io.concordcache.faults.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.faults.operator.DefaultCluster;
+import io.concordcache.faults.operator.DefaultSettingsCluster;
 import io.concordcache.jcache.CacheOutcomeUnknownException;
 import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.jcache.ConcordCacheManager;
@@ -46,8 +46,8 @@ class ServerFloodIT {
     @Test
     void noServerRunsOutOfMemoryAndNoSessionIsLost() throws Exception {
         Path home = Path.of(System.getProperty("faults.server", "../server/target/concord"));
-        try (DefaultCluster servers =
-                new DefaultCluster(home, Path.of("target", "faults", "flood"), (HEAP >> 20) + "m")) {
+        try (DefaultSettingsCluster servers =
+                new DefaultSettingsCluster(home, Path.of("target", "faults", "flood"), (HEAP >> 20) + "m")) {
             for (Member member : servers.members()) {
                 servers.start(member);
             }
@@ -64,11 +64,11 @@ class ServerFloodIT {
         }
     }
 
-    private void flood(DefaultCluster servers, CacheManager manager) throws Exception {
+    private void flood(DefaultSettingsCluster servers, CacheManager manager) throws Exception {
         CacheStore store = manager.unwrap(ConcordCacheManager.class).store();
         try (var sessions = SessionRepositories.of(store)) {
             long start = System.nanoTime();
-            Flood flood = new Flood(manager);
+            FloodWorkload flood = new FloodWorkload(manager);
             createSessions(sessions);
             CompletableFuture<Void> writers = CompletableFuture.allOf(IntStream.range(0, WRITERS)
                     .mapToObj(i ->
@@ -114,7 +114,7 @@ class ServerFloodIT {
     }
 
     /** A refusal ends the test: there is always something to evict. */
-    private void write(Flood flood, CacheStore store) {
+    private void write(FloodWorkload flood, CacheStore store) {
         try {
             while (!ended.get()) {
                 try {

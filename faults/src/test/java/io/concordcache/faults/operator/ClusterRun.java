@@ -1,8 +1,8 @@
 package io.concordcache.faults.operator;
 
-import io.concordcache.faults.operator.HistoryJudge.Loss;
-import io.concordcache.faults.operator.Step.Verb;
-import io.concordcache.faults.operator.Triage.Advice;
+import io.concordcache.faults.operator.OperatorHistoryChecker.Loss;
+import io.concordcache.faults.operator.MemberStep.Verb;
+import io.concordcache.faults.operator.RemedySelector.Advice;
 import io.concordcache.faults.operator.Violation.Invariant;
 import io.concordcache.raft.history.Op;
 import io.concordcache.raft.store.Member;
@@ -30,12 +30,12 @@ final class ClusterRun {
     record Result(int actions, int remedies, long operations, List<String> transcript, List<Violation> violations) {}
 
     private final Topology topology;
-    private final Inventory inventory;
-    private final Planner planner;
-    private final Servers servers;
+    private final MemberInventory inventory;
+    private final ActionPlanner planner;
+    private final ServerProcesses servers;
     private final Consumer<String> progress;
     private final Workload workload = new Workload();
-    private final DiskJudge disks = new DiskJudge();
+    private final DataDeletionChecker disks = new DataDeletionChecker();
     private final List<String> transcript = new ArrayList<>();
     private final List<Loss> losses = new ArrayList<>();
     private int actions;
@@ -48,19 +48,19 @@ final class ClusterRun {
 
     private boolean mayStartEmpty;
 
-    private ClusterRun(long seed, Servers servers, int firstPort, Consumer<String> progress) {
+    private ClusterRun(long seed, ServerProcesses servers, int firstPort, Consumer<String> progress) {
         this.topology = Topology.ofSeed(seed);
-        this.inventory = new Inventory(topology);
-        this.planner = new Planner(topology, inventory, seed, firstPort);
+        this.inventory = new MemberInventory(topology);
+        this.planner = new ActionPlanner(topology, inventory, seed, firstPort);
         this.servers = servers;
         this.progress = progress;
     }
 
     /** Runs until a round ends with at least this many actions, or until a violation. Leaves the evidence in {@code output}. */
-    static Result run(long seed, int actions, Launcher launcher, Path output, Consumer<String> progress)
+    static Result run(long seed, int actions, ServerLauncher launcher, Path output, Consumer<String> progress)
             throws IOException, InterruptedException {
         try (PortRange ports = PortRange.reserve();
-                Servers servers = new Servers(launcher, Topology.ofSeed(seed), output)) {
+                ServerProcesses servers = new ServerProcesses(launcher, Topology.ofSeed(seed), output)) {
             ClusterRun run = new ClusterRun(seed, servers, ports.first(), progress);
             Result result = run.rounds(actions);
             Files.write(output.resolve("actions.log"), result.transcript);
@@ -90,12 +90,12 @@ final class ClusterRun {
     }
 
     private void round() throws IOException, InterruptedException {
-        List<Action> round = planner.nextRound();
-        mayStartEmpty = round.stream().anyMatch(action -> action.kind() == Action.Kind.BOOTSTRAP)
+        List<OperatorAction> round = planner.nextRound();
+        mayStartEmpty = round.stream().anyMatch(action -> action.kind() == OperatorAction.Kind.BOOTSTRAP)
                 || (!topology.hasDisks() && inventory.mayHaveLostQuorum());
-        for (Action action : round) {
+        for (OperatorAction action : round) {
             note(++actions + ". " + action);
-            for (Step step : action.steps()) {
+            for (MemberStep step : action.steps()) {
                 execute(step);
             }
             Thread.sleep(action.delayMillis());
@@ -104,7 +104,7 @@ final class ClusterRun {
         heal();
     }
 
-    private void execute(Step step) throws IOException, InterruptedException {
+    private void execute(MemberStep step) throws IOException, InterruptedException {
         String name = step.member().name();
         switch (step.verb()) {
             case START, JOIN -> workload.attach(servers.start(step));
@@ -129,14 +129,14 @@ final class ClusterRun {
         }
     }
 
-    private List<Server> others(String name) {
+    private List<ServerHandle> others(String name) {
         return servers.all().stream().filter(each -> !each.name().equals(name)).toList();
     }
 
-    private void awaitJoining(Server server) throws InterruptedException {
+    private void awaitJoining(ServerHandle server) throws InterruptedException {
         long began = System.nanoTime();
         while (!Remedy.ADD.isNamedIn(server.output())) {
-            if (System.nanoTime() - began > Triage.BOUND_NANOS) {
+            if (System.nanoTime() - began > RemedySelector.BOUND_NANOS) {
                 throw new Violation.Found(
                         Invariant.PROGRESS, server.name() + " did not request to be added: " + server.outputTail());
             }
@@ -151,10 +151,10 @@ final class ClusterRun {
                 .toList());
         Collections.rotate(survivors, actions);
         long since = System.nanoTime();
-        Triage triage = new Triage(inventory.mayHaveLostQuorum(), survivors, since);
+        RemedySelector triage = new RemedySelector(inventory.mayHaveLostQuorum(), survivors, since);
         while (true) {
-            List<Probe> probes = latestProbes(since);
-            if (probes.stream().allMatch(Probe::serves) && checkpoint()) {
+            List<HealthProbeResult> probes = latestProbes(since);
+            if (probes.stream().allMatch(HealthProbeResult::serves) && checkpoint()) {
                 return;
             }
             Optional<Advice> advice = triage.next(probes, System.nanoTime());
@@ -168,7 +168,7 @@ final class ClusterRun {
         }
     }
 
-    private List<Probe> latestProbes(long sinceNanos) {
+    private List<HealthProbeResult> latestProbes(long sinceNanos) {
         return servers.all().stream()
                 .map(each -> workload.latest(each, sinceNanos))
                 .toList();
@@ -177,11 +177,11 @@ final class ClusterRun {
     private void follow(Advice advice) throws IOException, InterruptedException {
         remedies++;
         note("   remedy: " + advice.remedy() + " " + advice.member());
-        Server server = servers.get(advice.member());
+        ServerHandle server = servers.get(advice.member());
         Member member = server.member();
-        Step stop = new Step(Verb.STOP, member);
-        Step wipe = new Step(Verb.WIPE, member);
-        Step start = new Step(Verb.START, member, planner.members());
+        MemberStep stop = new MemberStep(Verb.STOP, member);
+        MemberStep wipe = new MemberStep(Verb.WIPE, member);
+        MemberStep start = new MemberStep(Verb.START, member, planner.members());
         switch (advice.remedy()) {
             case RECOVER -> {
                 losses.add(new Loss(checkpointNanos, System.nanoTime()));
@@ -190,12 +190,12 @@ final class ClusterRun {
             }
             case RESTART, CORRECT_SEEDS -> perform(stop, start);
             case REMOVE_DIRECTORY -> perform(stop, wipe, start);
-            case ADD -> perform(stop, wipe, new Step(Verb.JOIN, member, planner.members()), new Step(Verb.ADD, member));
+            case ADD -> perform(stop, wipe, new MemberStep(Verb.JOIN, member, planner.members()), new MemberStep(Verb.ADD, member));
         }
     }
 
-    private void perform(Step... steps) throws IOException, InterruptedException {
-        for (Step step : steps) {
+    private void perform(MemberStep... steps) throws IOException, InterruptedException {
+        for (MemberStep step : steps) {
             inventory.apply(step);
             execute(step);
         }
@@ -203,17 +203,17 @@ final class ClusterRun {
 
     /** Writes a marker through one member, and reads it and the previous one through all; false if any of that fails. */
     private boolean checkpoint() {
-        List<Server> running = servers.all();
-        Server writer = running.get(actions % running.size());
+        List<ServerHandle> running = servers.all();
+        ServerHandle writer = running.get(actions % running.size());
         Optional<Membership> membership = Membership.ifSettled(
                 writer.admin().get("/v1/status").body(),
-                running.stream().map(Server::name).toList());
+                running.stream().map(ServerHandle::name).toList());
         String marker = "checkpoint-" + ++markers + "-marker";
         if (membership.isEmpty() || !workload.createCache(writer) || !workload.write(writer, marker, marker)) {
             return false;
         }
         long written = System.nanoTime();
-        for (Server server : running) {
+        for (ServerHandle server : running) {
             if (!workload.read(server, marker)
                     || !(checkpointMarker.isEmpty() || workload.read(server, checkpointMarker))) {
                 return false;
@@ -221,7 +221,7 @@ final class ClusterRun {
         }
         acceptNewCluster();
         checkDisks();
-        for (Server server : running) {
+        for (ServerHandle server : running) {
             if (topology.hasDisks() && !disks.expect(servers.directory(server.name()), marker)) {
                 return false;
             }
@@ -253,9 +253,9 @@ final class ClusterRun {
 
     private List<Violation> judge() {
         return Stream.of(
-                        ClusterIdJudge.judge(workload.acks(), bootstraps),
-                        HistoryJudge.judge(workload.history(), losses),
-                        ReadinessJudge.judge(workload.probes()),
+                        ClusterIdChecker.judge(workload.acks(), bootstraps),
+                        OperatorHistoryChecker.judge(workload.history(), losses),
+                        ReadinessChecker.judge(workload.probes()),
                         disks.judge())
                 .flatMap(Optional::stream)
                 .toList();

@@ -74,7 +74,7 @@ public final class OperatorCommand {
         long began = System.nanoTime();
         Path temporary = output.resolve("temporary");
         Disks.delete(temporary);
-        Launcher launcher = new Launcher(Path.of(System.getProperty("faults.server")), temporary);
+        ServerLauncher launcher = new ServerLauncher(Path.of(System.getProperty("faults.server")), temporary);
         launcher.archiveClasses();
         List<Long> failed = new ArrayList<>();
         long done = 0;
@@ -104,7 +104,7 @@ public final class OperatorCommand {
         return failed.isEmpty() ? 0 : 1;
     }
 
-    private ClusterRun.Result runCluster(long clusterSeed, int wanted, Launcher launcher)
+    private ClusterRun.Result runCluster(long clusterSeed, int wanted, ServerLauncher launcher)
             throws IOException, InterruptedException {
         Path directory = output.resolve("seed-" + clusterSeed);
         Disks.delete(directory);

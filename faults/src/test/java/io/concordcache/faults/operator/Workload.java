@@ -1,7 +1,7 @@
 package io.concordcache.faults.operator;
 
 import io.concordcache.faults.operator.AdminClient.Reply;
-import io.concordcache.faults.operator.ClusterIdJudge.Ack;
+import io.concordcache.faults.operator.ClusterIdChecker.Ack;
 import io.concordcache.raft.history.Op;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,13 +26,13 @@ final class Workload {
     private final List<Op> history = new ArrayList<>();
 
     private final Queue<Ack> acks = new ConcurrentLinkedQueue<>();
-    private final Queue<Probe> probes = new ConcurrentLinkedQueue<>();
+    private final Queue<HealthProbeResult> probes = new ConcurrentLinkedQueue<>();
     private final Queue<Long> cacheMissingNanos = new ConcurrentLinkedQueue<>();
-    private final Map<Server, Probe> latest = new ConcurrentHashMap<>();
-    private final Map<Server, String> clusterIds = new ConcurrentHashMap<>();
+    private final Map<ServerHandle, HealthProbeResult> latest = new ConcurrentHashMap<>();
+    private final Map<ServerHandle, String> clusterIds = new ConcurrentHashMap<>();
 
     /** Sends load to a server until it exits. */
-    void attach(Server server) {
+    void attach(ServerHandle server) {
         Thread thread = new Thread(
                 () -> {
                     for (int i = 0; server.process().isAlive(); i++) {
@@ -47,34 +47,34 @@ final class Workload {
         thread.start();
     }
 
-    private Probe probe(Server server, String key) {
+    private HealthProbeResult probe(ServerHandle server, String key) {
         long began = System.nanoTime();
         Reply health = server.admin().get("/health/ready");
         String problem = health.status() > 0 ? health.text("lastError") : "no response; log: " + server.outputTail();
-        Probe probe = new Probe(server.name(), began, health.isOk(), read(server, key), problem);
+        HealthProbeResult probe = new HealthProbeResult(server.name(), began, health.isOk(), read(server, key), problem);
         probes.add(probe);
         latest.put(server, probe);
         return probe;
     }
 
     /** The latest probe, or one that fails if none was made since this time. */
-    Probe latest(Server server, long sinceNanos) {
-        Probe probe = latest.get(server);
+    HealthProbeResult latest(ServerHandle server, long sinceNanos) {
+        HealthProbeResult probe = latest.get(server);
         if (!server.process().isAlive()) {
-            return new Probe(server.name(), sinceNanos, false, false, "exited; log: " + server.outputTail());
+            return new HealthProbeResult(server.name(), sinceNanos, false, false, "exited; log: " + server.outputTail());
         }
         return probe != null && probe.beganNanos() - sinceNanos >= 0
                 ? probe
-                : new Probe(server.name(), sinceNanos, false, false, "no response yet");
+                : new HealthProbeResult(server.name(), sinceNanos, false, false, "no response yet");
     }
 
-    boolean createCache(Server server) {
+    boolean createCache(ServerHandle server) {
         Reply reply = server.admin().send("POST", "/v1/caches", "{\"name\":\"" + CACHE + "\"}");
         return reply.isOk() || reply.isProblem("cache-exists");
     }
 
     /** Returns whether the read was answered. */
-    boolean read(Server server, String key) {
+    boolean read(ServerHandle server, String key) {
         Op op = begin(server, Op.Kind.GET, key);
         Reply reply = server.admin().get(ENTRIES + key);
         long ended = System.nanoTime();
@@ -90,7 +90,7 @@ final class Workload {
     }
 
     /** Returns whether the write was acknowledged. Each value may be written once. */
-    boolean write(Server server, String key, String value) {
+    boolean write(ServerHandle server, String key, String value) {
         Op op = begin(server, Op.Kind.PUT, key).with("value", value);
         synchronized (history) {
             history.add(op);
@@ -114,7 +114,7 @@ final class Workload {
     }
 
     /** Returns empty if unknown. A process never changes its cluster, so the first known id is cached. */
-    private String clusterId(Server server) {
+    private String clusterId(ServerHandle server) {
         String id = clusterIds.getOrDefault(server, "");
         if (id.isEmpty()) {
             id = server.admin().get("/v1/status").text("clusterId");
@@ -123,7 +123,7 @@ final class Workload {
         return id;
     }
 
-    private Op begin(Server server, Op.Kind kind, String key) {
+    private Op begin(ServerHandle server, Op.Kind kind, String key) {
         return Op.begun(server.name() + "." + numbers.incrementAndGet(), kind, key, System.nanoTime());
     }
 
@@ -145,7 +145,7 @@ final class Workload {
         return List.copyOf(acks);
     }
 
-    List<Probe> probes() {
+    List<HealthProbeResult> probes() {
         return List.copyOf(probes);
     }
 }

@@ -1,8 +1,8 @@
 /**
  * Runs random operator actions against real {@code concord server} processes, and checks the membership invariants.
  *
- * <p>The harness uses only what an operator has: {@code bin/concord}, HTTP, signals and directories. {@code Planner} draws rounds of
- * actions from a seed and tracks them in an {@code Inventory}; {@code ClusterRun} executes them under a {@code Workload}. The
- * planner, {@code Triage} and the judges use no clock, process or network, and have unit tests.
+ * <p>The harness uses only what an operator has: {@code bin/concord}, HTTP, signals and directories. {@code ActionPlanner} draws rounds of
+ * actions from a seed and tracks them in an {@code MemberInventory}; {@code ClusterRun} executes them under a {@code Workload}. The
+ * planner, {@code RemedySelector} and the judges use no clock, process or network, and have unit tests.
  */
 package io.concordcache.faults.operator;

@@ -2,7 +2,7 @@ package io.concordcache.faults.outage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.faults.operator.FixedCluster;
+import io.concordcache.faults.operator.OutageCluster;
 import io.concordcache.faults.outage.RequestLoad.Measurement;
 import io.concordcache.jcache.ConcordCacheManager;
 import java.io.IOException;
@@ -61,7 +61,7 @@ class SpringOutageIT {
         Path home = Path.of(System.getProperty("faults.server", "../server/target/concord"));
         Path output =
                 Path.of("target", "faults", "spring-outage", failure.name().toLowerCase(Locale.ROOT));
-        try (FixedCluster servers = new FixedCluster(home, output)) {
+        try (OutageCluster servers = new OutageCluster(home, output)) {
             servers.start();
             await().until(servers::isReady);
             try (AnnotationConfigApplicationContext application = start(servers);
@@ -86,7 +86,7 @@ class SpringOutageIT {
         }
     }
 
-    private static AnnotationConfigApplicationContext start(FixedCluster servers) {
+    private static AnnotationConfigApplicationContext start(OutageCluster servers) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         context.getEnvironment()
                 .getPropertySources()
@@ -96,7 +96,7 @@ class SpringOutageIT {
         return context;
     }
 
-    private static void fail(FixedCluster servers, Failure failure) throws InterruptedException {
+    private static void fail(OutageCluster servers, Failure failure) throws InterruptedException {
         if (failure == Failure.KILLED) {
             servers.kill();
         } else {
@@ -132,7 +132,7 @@ class SpringOutageIT {
     }
 
     /** The servers have returned when one is ready; before that they start, or elect a leader. */
-    private static void observeReturn(FixedCluster servers, Failure failure, RequestLoad load) throws IOException {
+    private static void observeReturn(OutageCluster servers, Failure failure, RequestLoad load) throws IOException {
         long hits = load.hits();
         long start = System.nanoTime();
         CompletableFuture<Duration> firstHit = CompletableFuture.supplyAsync(

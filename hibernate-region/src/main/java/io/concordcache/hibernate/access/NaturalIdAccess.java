@@ -2,7 +2,7 @@ package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.MappingSignatures;
 import io.concordcache.hibernate.codec.RegionKey;
-import io.concordcache.hibernate.config.FailurePolicy;
+import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.raft.log.Log;
 import java.io.Serializable;
@@ -73,14 +73,14 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
 
     /**
      * Evicts the entry. Hibernate calls this internally before a delete. The delete listener also locks the key,
-     * so a failure is ignored unless the policy is {@link FailurePolicy#FAIL}.
+     * so a failure is ignored unless the policy is {@link LockFailurePolicy#FAIL}.
      */
     @Override
     public void evict(Object key) {
         try {
             super.evict(key);
         } catch (CacheException e) {
-            if (context().settings().onUnavailable() == FailurePolicy.FAIL) {
+            if (context().settings().onUnavailable() == LockFailurePolicy.FAIL) {
                 throw e;
             }
             LOG.debug("Evicting a natural id failed; relying on the transaction's soft lock", e);

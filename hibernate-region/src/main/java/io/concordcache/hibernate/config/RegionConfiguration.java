@@ -35,7 +35,7 @@ public record RegionConfiguration(DefinitionRequest request, long nearEntries, L
         CacheDefinition definition = CacheResolver.merge(
                 hibernate.definition(qualified, name, kind),
                 CacheResolver.specifiedBy(CacheResolver.Source.APPLICATION, store, cacheName, alias));
-        if (hibernate.onUnavailable() == FailurePolicy.DEGRADE
+        if (hibernate.onUnavailable() == LockFailurePolicy.DEGRADE
                 && !isTimestamps
                 && definition.expiry().equals(ExpiryRule.ETERNAL)) {
             throw new CacheException("region " + qualified + " has no time to live, but with " + RegionSettings.PREFIX

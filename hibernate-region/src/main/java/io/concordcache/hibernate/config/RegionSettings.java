@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param lockTimeout the time after which a soft lock expires, in case its holder has crashed; loads are rejected for
  *     the same time again. If too short, a transaction that takes longer from flush to commit is rolled back. If too
  *     long, a crashed transaction's rows stay uncached for that long. 1 s to 1 h, default 60 s
- * @param outboxPoll how often a node polls the outbox under {@link FailurePolicy#OUTBOX}. 50 ms to 1 m, default 1 s
+ * @param outboxPoll how often a node polls the outbox under {@link LockFailurePolicy#OUTBOX}. 50 ms to 1 m, default 1 s
  * @param namespace separates application versions that run side by side: values from another namespace are misses, but
  *     its writes still invalidate. Empty by default
  * @param invalidateOnly true to invalidate on writes, but neither read nor store values. For the first phase of a
@@ -56,7 +56,7 @@ public record RegionSettings(
         @Nullable CacheStore store,
         @Nullable ConcordSettings storeSettings,
         MissingRegion missingRegion,
-        FailurePolicy onUnavailable,
+        LockFailurePolicy onUnavailable,
         Duration lockTimeout,
         Duration outboxPoll,
         String namespace,
@@ -159,7 +159,7 @@ public record RegionSettings(
                 store(ours.get(STORE)),
                 ours.get(STORE) instanceof SettingsHolder holder ? holder.settings() : null,
                 parseEnum(ours, MISSING_REGION, MissingRegion.CREATE),
-                parseEnum(ours, ON_UNAVAILABLE, FailurePolicy.FAIL),
+                parseEnum(ours, ON_UNAVAILABLE, LockFailurePolicy.FAIL),
                 parse(ours, LOCK_TIMEOUT, Duration.ofSeconds(60), between(SHORTEST_LOCK, LONGEST_LOCK), "1s to 1h"),
                 parse(ours, OUTBOX_POLL, Duration.ofSeconds(1), between(SHORTEST_POLL, LONGEST_POLL), "50ms to 1m"),
                 parse(ours, NAMESPACE, "", Function.identity(), "a word"),
@@ -227,10 +227,10 @@ public record RegionSettings(
         };
     }
 
-    /** Returns whether the properties select {@link FailurePolicy#OUTBOX}. Does not validate them. */
+    /** Returns whether the properties select {@link LockFailurePolicy#OUTBOX}. Does not validate them. */
     public static boolean usesOutbox(Map<String, Object> all) {
         Object policy = all.get(PREFIX + ON_UNAVAILABLE);
-        return policy != null && String.valueOf(policy).strip().equalsIgnoreCase(FailurePolicy.OUTBOX.name());
+        return policy != null && String.valueOf(policy).strip().equalsIgnoreCase(LockFailurePolicy.OUTBOX.name());
     }
 
     private static Duration duration(String text) {

@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.codec.ValueCodec;
-import io.concordcache.hibernate.config.FailurePolicy;
+import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionConfiguration;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.RegionHandle;
@@ -205,7 +205,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
                     Amendment.by(now),
                     hasNewTtl ? ". Existing entries keep their expiry time; clear the region to drop them" : "");
         }
-        if (context.settings().onUnavailable() == FailurePolicy.DEGRADE
+        if (context.settings().onUnavailable() == LockFailurePolicy.DEGRADE
                 && kind != RegionSettings.Kind.TIMESTAMPS
                 && now.expiry().equals(ExpiryRule.ETERNAL)) {
             LOG.warn(

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.store;
 
-import io.concordcache.hibernate.config.FailurePolicy;
+import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionConfiguration;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.config.ConcordSettings;
@@ -169,7 +169,7 @@ public final class StoreConnection implements AutoCloseable {
         recovery.setOutbox(to);
     }
 
-    /** Returns the outbox, or null unless the policy is {@link FailurePolicy#OUTBOX}. */
+    /** Returns the outbox, or null unless the policy is {@link LockFailurePolicy#OUTBOX}. */
     public @Nullable Outbox outbox() {
         return recovery.outbox();
     }
@@ -356,7 +356,7 @@ public final class StoreConnection implements AutoCloseable {
      * @throws CacheException if the transaction must be rolled back
      */
     public void checkMayCommitUnlocked(StoreException e) {
-        if (settings.onUnavailable() == FailurePolicy.FAIL) {
+        if (settings.onUnavailable() == LockFailurePolicy.FAIL) {
             throw new CacheException(
                     "the second-level cache did not acknowledge this transaction's changes, and other nodes might"
                             + " read stale data, so it must be rolled back; retry the transaction (setting "

@@ -22,7 +22,7 @@ class RegionSettingsTest {
     void everySettingHasADefault() {
         RegionSettings settings = RegionSettings.of(Map.of("hibernate.show_sql", "true"));
         assertThat(settings.uri()).isEqualTo(URI.create("concord:local"));
-        assertThat(settings.onUnavailable()).isEqualTo(FailurePolicy.FAIL);
+        assertThat(settings.onUnavailable()).isEqualTo(LockFailurePolicy.FAIL);
         assertThat(settings.lockTimeout()).isEqualTo(Duration.ofSeconds(60));
         CacheDefinition definition = settings.definition("q", "n", RegionSettings.Kind.ENTITY);
         assertThat(definition.maxEntries()).isEqualTo(10_000);

@@ -409,7 +409,7 @@ class BadInputTest {
     }
 
     @Test
-    void anUnknownCacheIsCreatedIfTheSettingsSaySo() {
+    void anUnknownCacheIsCreatedIfConfigured() {
         Unknown unknown = start(Unknown.class, Managers.CreatingAll.class);
         unknown.remove("k");
         assertThat(unknown.get("k")).isEqualTo("k");

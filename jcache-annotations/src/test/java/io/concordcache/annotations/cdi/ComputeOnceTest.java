@@ -222,7 +222,7 @@ class ComputeOnceTest {
     }
 
     @Test
-    void eachGetsACopyOfItsOwn() throws Exception {
+    void eachCallerGetsItsOwnCopy() throws Exception {
         Slow slow = start();
         List<FutureTask<List<String>>> tasks = inThreads(THREADS, () -> slow.list("k"));
         awaitWaiting();
@@ -290,7 +290,7 @@ class ComputeOnceTest {
     }
 
     @Test
-    void withoutItEachCallThatMissesComputes() throws Exception {
+    void withoutComputeOnceEachMissComputes() throws Exception {
         Slow slow = start();
         List<FutureTask<String>> tasks = inThreads(THREADS, () -> slow.unguarded("k"));
         awaitWaiting();
@@ -349,7 +349,7 @@ class ComputeOnceTest {
     }
 
     @Test
-    void noneWaitsLongerThanTheDeadline() throws Exception {
+    void noCallerWaitsPastTheDeadline() throws Exception {
         Slow slow = start();
         inThreads(1, () -> slow.impatient("k"));
         Awaitility.await().atMost(SOON).until(() -> Slow.calls.get() == 1);

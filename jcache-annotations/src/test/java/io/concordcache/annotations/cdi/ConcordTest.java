@@ -185,7 +185,7 @@ class ConcordTest {
 
     /** One provider on the class path, and no CacheManager bean. */
     @Test
-    void withoutABeanThereIsTheDefaultManager() {
+    void usesTheDefaultManagerWithoutABean() {
         System.setProperty(Caching.JAVAX_CACHE_CACHING_PROVIDER, ConcordCachingProvider.class.getName());
         try (SeContainer plain = Container.WELD.start(Orders.class)) {
             assertThat(plain.select(Orders.class).get().order("2").id).isEqualTo("2");

@@ -452,7 +452,7 @@ class StaleResultsTest {
     }
 
     @Test
-    void aWaiterTakesNoResultOfASecondRefusedFlight() throws Exception {
+    void aWaiterDoesNotShareASecondRefusedResult() throws Exception {
         AtomicReference<FutureTask<Integer>> first = new AtomicReference<>();
         AtomicReference<FutureTask<Integer>> second = new AtomicReference<>();
         CompletableFuture<Void> bothWait = new CompletableFuture<>();

@@ -148,7 +148,7 @@ class StatisticsTest {
     }
 
     @Test
-    void aBeanCanCountInstead() {
+    void aBeanCanReplaceTheBuiltInCounters() {
         Meters.TOLD.clear();
         manager.createCache("shop", new MutableConfiguration<>());
         try (SeContainer container = Container.WELD.start(Shop.Prices.class, Managers.class, Meters.class)) {

@@ -2,9 +2,9 @@ package io.concordcache.jcache.event;
 
 import io.concordcache.jcache.operation.DeadlockAwareLock;
 import io.concordcache.jcache.operation.EntryCodec;
-import io.concordcache.jcache.operation.Failures;
-import io.concordcache.jcache.operation.UserObject;
-import io.concordcache.jcache.operation.UserObjectFactory;
+import io.concordcache.jcache.operation.ExceptionTranslator;
+import io.concordcache.jcache.operation.UserCallback;
+import io.concordcache.jcache.operation.UserCallbackFactory;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
@@ -114,7 +114,7 @@ public final class EventDispatcher<K, V> {
             throw new IllegalArgumentException(
                     "a listener with this configuration is already registered: " + configuration);
         }
-        try (UserObjectFactory factory = new UserObjectFactory(source.getName())) {
+        try (UserCallbackFactory factory = new UserCallbackFactory(source.getName())) {
             register(new ListenerRegistration<>(configuration, factory));
             factory.done();
         }
@@ -150,14 +150,14 @@ public final class EventDispatcher<K, V> {
                 }
             });
         } catch (StoreException e) {
-            throw Failures.translate(e, source.getName());
+            throw ExceptionTranslator.translate(e, source.getName());
         }
     }
 
     /**
      * Removes the listener with an equal configuration. Returns its listener and filter, which the caller must close.
      */
-    public synchronized List<UserObject<?>> deregister(CacheEntryListenerConfiguration<K, V> configuration) {
+    public synchronized List<UserCallback<?>> deregister(CacheEntryListenerConfiguration<K, V> configuration) {
         for (ListenerRegistration<K, V> known : registrations) {
             if (known.configuration().equals(configuration)) {
                 registrations.remove(known);
@@ -292,7 +292,7 @@ public final class EventDispatcher<K, V> {
                 if (failure.number > mark && failure.number <= target && (key == null || key.equals(failure.key))) {
                     throw new CacheEntryListenerException(
                             "the operation was applied, but a listener failed: " + failure.thrown.getMessage(),
-                            Failures.userCause(failure.thrown));
+                            ExceptionTranslator.userCause(failure.thrown));
                 }
             }
             rethrow(thrown);
@@ -442,12 +442,12 @@ public final class EventDispatcher<K, V> {
     }
 
     /** Removes all listeners and stops delivery. Returns the listeners and filters, which the caller must close. */
-    public synchronized List<UserObject<?>> close() {
+    public synchronized List<UserCallback<?>> close() {
         unsubscribe();
         queue.clear();
         backlog.close();
-        List<UserObject<?>> parts = registrations.stream()
-                .<UserObject<?>>flatMap(each -> each.userObjects().stream())
+        List<UserCallback<?>> parts = registrations.stream()
+                .<UserCallback<?>>flatMap(each -> each.userObjects().stream())
                 .toList();
         registrations.clear();
         return parts;

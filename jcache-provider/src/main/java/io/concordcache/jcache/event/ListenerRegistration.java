@@ -1,8 +1,8 @@
 package io.concordcache.jcache.event;
 
-import io.concordcache.jcache.operation.Failures;
-import io.concordcache.jcache.operation.UserObject;
-import io.concordcache.jcache.operation.UserObjectFactory;
+import io.concordcache.jcache.operation.ExceptionTranslator;
+import io.concordcache.jcache.operation.UserCallback;
+import io.concordcache.jcache.operation.UserCallbackFactory;
 import java.util.List;
 import javax.cache.CacheException;
 import javax.cache.configuration.CacheEntryListenerConfiguration;
@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 /** A listener and its filter, created from a listener configuration. */
 public final class ListenerRegistration<K, V> {
     private final CacheEntryListenerConfiguration<K, V> configuration;
-    private final UserObject<CacheEntryListener<? super K, ? super V>> listener;
-    private final @Nullable UserObject<CacheEntryEventFilter<? super K, ? super V>> filter;
+    private final UserCallback<CacheEntryListener<? super K, ? super V>> listener;
+    private final @Nullable UserCallback<CacheEntryEventFilter<? super K, ? super V>> filter;
 
     /** @throws CacheException if the listener or the filter cannot be created */
-    public ListenerRegistration(CacheEntryListenerConfiguration<K, V> configuration, UserObjectFactory factory) {
+    public ListenerRegistration(CacheEntryListenerConfiguration<K, V> configuration, UserCallbackFactory factory) {
         this.configuration = configuration;
         this.listener = factory.create(configuration.getCacheEntryListenerFactory(), "cache entry listener");
         Factory<CacheEntryEventFilter<? super K, ? super V>> filterFactory =
@@ -46,7 +46,7 @@ public final class ListenerRegistration<K, V> {
     }
 
     /** Returns the listener and the filter, which are closed on deregistration. */
-    List<UserObject<?>> userObjects() {
+    List<UserCallback<?>> userObjects() {
         return filter == null ? List.of(listener) : List.of(listener, filter);
     }
 
@@ -72,7 +72,7 @@ public final class ListenerRegistration<K, V> {
         } catch (CacheEntryListenerException e) {
             throw e;
         } catch (Throwable e) {
-            throw new CacheEntryListenerException("a cache entry listener failed", Failures.userCause(e));
+            throw new CacheEntryListenerException("a cache entry listener failed", ExceptionTranslator.userCause(e));
         }
     }
 

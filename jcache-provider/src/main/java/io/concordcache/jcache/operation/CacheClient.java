@@ -221,7 +221,7 @@ public final class CacheClient {
                 && rejected.reason() == RequestRejectedException.Reason.NO_SUCH_CACHE) {
             gone.run();
         }
-        return Failures.translate(failure, cacheName);
+        return ExceptionTranslator.translate(failure, cacheName);
     }
 
     private <T extends @Nullable Object> T call(Supplier<T> call) {

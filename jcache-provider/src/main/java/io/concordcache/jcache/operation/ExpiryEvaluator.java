@@ -30,7 +30,7 @@ public final class ExpiryEvaluator {
             AccessedExpiryPolicy.class,
             TouchedExpiryPolicy.class);
 
-    private final UserObject<ExpiryPolicy> policy;
+    private final UserCallback<ExpiryPolicy> policy;
     private final boolean standard;
     private final ExpiryRule rule;
     private final boolean accessCounts;
@@ -40,7 +40,7 @@ public final class ExpiryEvaluator {
      */
     private volatile @Nullable ExpiryRule amended;
 
-    private ExpiryEvaluator(UserObject<ExpiryPolicy> policy, boolean standard, ExpiryRule rule) {
+    private ExpiryEvaluator(UserCallback<ExpiryPolicy> policy, boolean standard, ExpiryRule rule) {
         this.policy = policy;
         this.standard = standard;
         this.rule = rule;
@@ -48,7 +48,7 @@ public final class ExpiryEvaluator {
     }
 
     /** Creates an instance for a configured policy. */
-    public static ExpiryEvaluator of(UserObject<ExpiryPolicy> configured) {
+    public static ExpiryEvaluator of(UserCallback<ExpiryPolicy> configured) {
         ExpiryPolicy policy = configured.object();
         return STANDARD.contains(policy.getClass())
                 ? new ExpiryEvaluator(
@@ -63,7 +63,7 @@ public final class ExpiryEvaluator {
 
     /** Creates an instance for a stored rule, which the configuration presents as {@code shown}. */
     public static ExpiryEvaluator of(ExpiryRule rule, ExpiryPolicy shown) {
-        return new ExpiryEvaluator(new UserObject<>(shown), true, rule);
+        return new ExpiryEvaluator(new UserCallback<>(shown), true, rule);
     }
 
     /** Returns the policy as a rule; eternal for a custom policy. */
@@ -99,7 +99,7 @@ public final class ExpiryEvaluator {
     }
 
     /** Returns the policy, which is closed with the cache. */
-    public UserObject<ExpiryPolicy> policy() {
+    public UserCallback<ExpiryPolicy> policy() {
         return policy;
     }
 
@@ -118,7 +118,7 @@ public final class ExpiryEvaluator {
             LOG.warn(
                     "the expiry policy {} failed; the new entry does not expire",
                     policy.object(),
-                    Failures.userCause(e));
+                    ExceptionTranslator.userCause(e));
             return Expiry.ETERNAL;
         }
     }
@@ -142,7 +142,7 @@ public final class ExpiryEvaluator {
             LOG.warn(
                     "the expiry policy {} failed; the entry keeps its deadline",
                     policy.object(),
-                    Failures.userCause(e));
+                    ExceptionTranslator.userCause(e));
             return Expiry.UNCHANGED;
         }
     }
@@ -179,7 +179,7 @@ public final class ExpiryEvaluator {
             LOG.warn(
                     "the expiry policy {} failed; the entry keeps its deadline",
                     policy.object(),
-                    Failures.userCause(e));
+                    ExceptionTranslator.userCause(e));
             return Expiry.UNCHANGED;
         }
     }

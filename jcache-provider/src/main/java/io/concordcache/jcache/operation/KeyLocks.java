@@ -266,7 +266,7 @@ public final class KeyLocks {
 
         /** Shares a failure with the waiters, unless an interrupt of this thread may have caused it. */
         void failed(CacheException failure) {
-            if (!Failures.mayBeCausedByInterrupt(failure)) {
+            if (!ExceptionTranslator.mayBeCausedByInterrupt(failure)) {
                 lock.loaded(new LoadResult(
                         null, failure, failure instanceof CacheLoaderException ? covered : Long.MAX_VALUE));
             }
@@ -294,7 +294,7 @@ public final class KeyLocks {
                 lock.unavailable = null;
                 return result;
             } catch (CacheUnavailableException | CacheOutcomeUnknownException e) {
-                if (!Failures.mayBeCausedByInterrupt(e)) {
+                if (!ExceptionTranslator.mayBeCausedByInterrupt(e)) {
                     lock.unavailable = e;
                 }
                 throw e;

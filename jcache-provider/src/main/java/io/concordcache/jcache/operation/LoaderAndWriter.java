@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Calls the user's loader and writer (JSR-107 chapter 5), and wraps their failures in JCache exceptions. */
 public final class LoaderAndWriter<K, V> {
-    private final @Nullable UserObject<CacheLoader<K, V>> loader;
-    private final @Nullable UserObject<CacheWriter<? super K, ? super V>> writer;
+    private final @Nullable UserCallback<CacheLoader<K, V>> loader;
+    private final @Nullable UserCallback<CacheWriter<? super K, ? super V>> writer;
     private final boolean readThrough;
     private final boolean writeThrough;
 
     public LoaderAndWriter(
-            @Nullable UserObject<CacheLoader<K, V>> loader,
+            @Nullable UserCallback<CacheLoader<K, V>> loader,
             boolean readThrough,
-            @Nullable UserObject<CacheWriter<? super K, ? super V>> writer,
+            @Nullable UserCallback<CacheWriter<? super K, ? super V>> writer,
             boolean writeThrough) {
         this.loader = loader;
         this.readThrough = readThrough && loader != null;
@@ -46,8 +46,8 @@ public final class LoaderAndWriter<K, V> {
     }
 
     /** Returns the loader and writer, if any, which are closed with the cache. */
-    public Stream<UserObject<?>> userObjects() {
-        return Stream.<@Nullable UserObject<?>>of(loader, writer).filter(Objects::nonNull);
+    public Stream<UserCallback<?>> userObjects() {
+        return Stream.<@Nullable UserCallback<?>>of(loader, writer).filter(Objects::nonNull);
     }
 
     /** Returns null if there is no value or no loader. */
@@ -66,7 +66,7 @@ public final class LoaderAndWriter<K, V> {
         } catch (CacheLoaderException e) {
             throw e;
         } catch (Throwable e) {
-            throw new CacheLoaderException("the cache loader failed for one key", Failures.userCause(e));
+            throw new CacheLoaderException("the cache loader failed for one key", ExceptionTranslator.userCause(e));
         }
     }
 
@@ -88,7 +88,7 @@ public final class LoaderAndWriter<K, V> {
                 throw e;
             } catch (Throwable e) {
                 throw new CacheLoaderException(
-                        "the cache loader failed for " + keys.size() + " keys", Failures.userCause(e));
+                        "the cache loader failed for " + keys.size() + " keys", ExceptionTranslator.userCause(e));
             }
         });
     }
@@ -126,7 +126,7 @@ public final class LoaderAndWriter<K, V> {
             } catch (CacheWriterException e) {
                 throw e;
             } catch (Throwable e) {
-                throw new CacheWriterException("the cache writer failed: " + what, Failures.userCause(e));
+                throw new CacheWriterException("the cache writer failed: " + what, ExceptionTranslator.userCause(e));
             }
         });
     }

@@ -3,7 +3,7 @@ package io.concordcache.jcache.operation;
 import io.concordcache.jcache.management.CacheStatistics;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.marshal.KeyTypes;
+import io.concordcache.raft.marshal.StableKeyTypes;
 import io.concordcache.raft.marshal.copy.DecodedValue;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
 import io.concordcache.raft.marshal.key.KeyFingerprint;
@@ -108,7 +108,7 @@ public final class NearCache<K, V> {
                 || key instanceof String
                 || key instanceof Integer
                 || key instanceof Long
-                || KeyTypes.equalsAsStored(key.getClass())) {
+                || StableKeyTypes.equalsAsStored(key.getClass())) {
             return key;
         }
         return binding.hasCanonicalKeys() ? KeyFingerprint.of(key) : null;

@@ -119,7 +119,7 @@ public final class ProcessorPath<K, V> {
             throw e;
         } catch (Throwable e) {
             throw new EntryProcessorException(
-                    "the entry processor failed; the entry is unchanged", Failures.userCause(e));
+                    "the entry processor failed; the entry is unchanged", ExceptionTranslator.userCause(e));
         }
     }
 }

@@ -60,7 +60,7 @@ class KeyLocksTest {
 
     /** The value was stored, and may have been removed before the late visit began. */
     @Test
-    void aResultIsNotSharedWithAVisitThatBeganAfterItsWriteWasSent() {
+    void aResultIsNotSharedWithACallerThatArrivedAfterItsWriteWasSent() {
         KeyLocks locks = new KeyLocks(Duration.ofSeconds(5));
         try (KeyLocks.Visit loader = locks.visit(1, Bytes.EMPTY);
                 KeyLocks.Visit early = locks.visit(1, Bytes.EMPTY)) {

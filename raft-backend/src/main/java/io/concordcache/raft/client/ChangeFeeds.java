@@ -5,7 +5,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.near.NearCopies;
+import io.concordcache.raft.near.BoundedStalenessCache;
 import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.store.CacheStore;
@@ -82,7 +82,7 @@ final class ChangeFeeds {
     }
 
     /** @param near the listener again if it is a near cache, which also needs log indexes; otherwise null */
-    Feed open(long cacheId, ChangeListener listener, @Nullable NearCopies near) {
+    Feed open(long cacheId, ChangeListener listener, @Nullable BoundedStalenessCache near) {
         Feed feed = new Feed(cacheId, listener, near);
         all.add(feed);
         scheduleCheck();
@@ -146,7 +146,7 @@ final class ChangeFeeds {
     final class Feed implements CacheStore.Subscription {
         private final long cacheId;
         private final ChangeListener listener;
-        private final @Nullable NearCopies near;
+        private final @Nullable BoundedStalenessCache near;
         private final boolean isAwaited;
         private final boolean needsValues;
         private final AppliedIndex told = new AppliedIndex();
@@ -169,7 +169,7 @@ final class ChangeFeeds {
         private long deliveredStamp;
 
         /** @param near the listener again if it is a near cache, which also needs log indexes; otherwise null */
-        Feed(long cacheId, ChangeListener listener, @Nullable NearCopies near) {
+        Feed(long cacheId, ChangeListener listener, @Nullable BoundedStalenessCache near) {
             this.cacheId = cacheId;
             this.listener = listener;
             this.near = near;

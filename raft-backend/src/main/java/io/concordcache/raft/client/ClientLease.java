@@ -3,7 +3,7 @@ package io.concordcache.raft.client;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.lease.Invalidation;
-import io.concordcache.raft.lease.LeasedCopies;
+import io.concordcache.raft.lease.LeasedNearCache;
 import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.near.HeapEstimator;
 import io.concordcache.raft.near.NearCacheMap;
@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives {@link LeasedCopies} with a clock and messages: requests and renews a lease from the current member while
+ * Drives {@link LeasedNearCache} with a clock and messages: requests and renews a lease from the current member while
  * linearizable reads arrive, and applies that member's invalidations. Thread-safe and non-blocking.
  */
 final class ClientLease implements MemberChannels.Listener {
@@ -39,7 +39,7 @@ final class ClientLease implements MemberChannels.Listener {
     private final long longest;
     private final NearCachePool pool;
     private final String name = UUID.randomUUID().toString();
-    private final LeasedCopies copies;
+    private final LeasedNearCache copies;
     /** The member that received the last lease request; null if there was none. */
     private final AtomicReference<@Nullable Member> grantor = new AtomicReference<>();
 
@@ -49,11 +49,11 @@ final class ClientLease implements MemberChannels.Listener {
     private volatile long wallGap = wallGap();
 
     private static final class SharedCache {
-        private final LeasedCopies.CacheView<Entry> copies;
-        private final NearCacheMap<Bytes, LeasedCopies.CachedRead<Entry>> map;
+        private final LeasedNearCache.CacheView<Entry> copies;
+        private final NearCacheMap<Bytes, LeasedNearCache.CachedRead<Entry>> map;
         private int readers;
 
-        SharedCache(LeasedCopies.CacheView<Entry> copies, NearCacheMap<Bytes, LeasedCopies.CachedRead<Entry>> map) {
+        SharedCache(LeasedNearCache.CacheView<Entry> copies, NearCacheMap<Bytes, LeasedNearCache.CachedRead<Entry>> map) {
             this.copies = copies;
             this.map = map;
         }
@@ -65,15 +65,15 @@ final class ClientLease implements MemberChannels.Listener {
         this.servers = servers;
         this.channels = channels;
         this.longest = longest.toNanos();
-        this.copies = new LeasedCopies(TIMEOUT.toNanos());
+        this.copies = new LeasedNearCache(TIMEOUT.toNanos());
     }
 
     /**
      * Returns the leased entries of one cache, which all its readers share; each reader must call {@link #close(long)}.
      */
-    synchronized LeasedCopies.CacheView<Entry> open(long cacheId, long maxEntries) {
+    synchronized LeasedNearCache.CacheView<Entry> open(long cacheId, long maxEntries) {
         SharedCache shared = caches.computeIfAbsent(cacheId, id -> {
-            NearCacheMap<Bytes, LeasedCopies.CachedRead<Entry>> map = new NearCacheMap<>(
+            NearCacheMap<Bytes, LeasedNearCache.CachedRead<Entry>> map = new NearCacheMap<>(
                     pool, maxEntries, (key, copy) -> HeapEstimator.ofNearCacheEntry(key, copy.entry()));
             return new SharedCache(copies.open(id, map), map);
         });
@@ -96,13 +96,13 @@ final class ClientLease implements MemberChannels.Listener {
 
     /** Requests or renews the lease if that is due. Called before each read. */
     void renewIfDue(long now) {
-        LeasedCopies.LeaseRequest ask = copies.nextLeaseRequest(now);
+        LeasedNearCache.LeaseRequest ask = copies.nextLeaseRequest(now);
         if (ask != null) {
             send(ask);
         }
     }
 
-    private void send(LeasedCopies.LeaseRequest ask) {
+    private void send(LeasedNearCache.LeaseRequest ask) {
         Member asked = servers.current();
         Member before = grantor.getAndSet(asked);
         long gap = wallGap();
@@ -124,7 +124,7 @@ final class ClientLease implements MemberChannels.Listener {
         }
     }
 
-    private void onLeaseResponse(Member asked, LeasedCopies.LeaseRequest ask, @Nullable Response response) {
+    private void onLeaseResponse(Member asked, LeasedNearCache.LeaseRequest ask, @Nullable Response response) {
         long now = System.nanoTime();
         if (response instanceof Response.LeaseGrant granted) {
             boolean isLease = granted.lease() != SubLeases.NONE;

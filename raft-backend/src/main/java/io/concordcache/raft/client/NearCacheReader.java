@@ -3,9 +3,9 @@ package io.concordcache.raft.client;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.lease.LeasedCopies;
+import io.concordcache.raft.lease.LeasedNearCache;
 import io.concordcache.raft.lease.SubLeases;
-import io.concordcache.raft.near.NearCopies;
+import io.concordcache.raft.near.BoundedStalenessCache;
 import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.Member;
@@ -32,11 +32,11 @@ final class NearCacheReader implements EntryReader {
     private final ReadBatcher joined;
     private final ChangeFeeds feeds;
     private final long cacheId;
-    private final NearCopies copies;
+    private final BoundedStalenessCache copies;
     /** Null if this client takes no leases. */
     private final @Nullable ClientLease lease;
     /** For linearizable reads, null if this client takes no leases. */
-    private final LeasedCopies.@Nullable CacheView<Entry> leased;
+    private final LeasedNearCache.@Nullable CacheView<Entry> leased;
 
     private final LongAdder hits = new LongAdder();
     private final HitReporter.Recorder recorder;
@@ -68,7 +68,7 @@ final class NearCacheReader implements EntryReader {
         this.reads = context.reads;
         this.feeds = context.feeds;
         this.cacheId = cacheId;
-        this.copies = new NearCopies(bounds, context.pool);
+        this.copies = new BoundedStalenessCache(bounds, context.pool);
         this.recorder = context.reporter.open(cacheId);
     }
 
@@ -84,7 +84,7 @@ final class NearCacheReader implements EntryReader {
         if (copy != null) {
             return copy;
         }
-        NearCopies.Load load = copies.begin(key);
+        BoundedStalenessCache.Load load = copies.begin(key);
         Response.Entries answer = reads.read(cacheId, List.of(key), level);
         Entry found = answer.entries().get(0);
         if (found != null) {
@@ -95,12 +95,12 @@ final class NearCacheReader implements EntryReader {
         return found;
     }
 
-    private @Nullable Entry linearizable(ClientLease from, LeasedCopies.CacheView<Entry> kept, Bytes key) {
-        LeasedCopies.CachedRead<Entry> copy = leasedEntry(from, kept, key);
+    private @Nullable Entry linearizable(ClientLease from, LeasedNearCache.CacheView<Entry> kept, Bytes key) {
+        LeasedNearCache.CachedRead<Entry> copy = leasedEntry(from, kept, key);
         if (copy != null) {
             return copy.entry();
         }
-        LeasedCopies.Load load = kept.begin(key);
+        LeasedNearCache.Load load = kept.begin(key);
         ReadBatcher.Result found = joined.read(cacheId, key, load == null ? SubLeases.NONE : load.lease());
         if (load != null && found.kept()) {
             kept.loaded(load, found.entry());
@@ -111,12 +111,12 @@ final class NearCacheReader implements EntryReader {
         return found.entry();
     }
 
-    private LeasedCopies.@Nullable CachedRead<Entry> leasedEntry(
-            ClientLease from, LeasedCopies.CacheView<Entry> kept, Bytes key) {
+    private LeasedNearCache.@Nullable CachedRead<Entry> leasedEntry(
+            ClientLease from, LeasedNearCache.CacheView<Entry> kept, Bytes key) {
         servers.checkOpen();
         long now = System.nanoTime();
         from.renewIfDue(now);
-        LeasedCopies.CachedRead<Entry> copy = kept.get(key, now);
+        LeasedNearCache.CachedRead<Entry> copy = kept.get(key, now);
         Entry entry = copy == null ? null : copy.entry();
         if (copy == null || (entry != null && mayHaveExpired(entry.expiresAtMillis()))) {
             return null;
@@ -139,7 +139,7 @@ final class NearCacheReader implements EntryReader {
      */
     @Override
     public long revision(Bytes key) {
-        LeasedCopies.CachedRead<Entry> copy = leased == null || ended ? null : leased.get(key, System.nanoTime());
+        LeasedNearCache.CachedRead<Entry> copy = leased == null || ended ? null : leased.get(key, System.nanoTime());
         Entry entry = copy == null ? null : copy.entry();
         return entry == null ? NO_REVISION : entry.version();
     }
@@ -149,7 +149,7 @@ final class NearCacheReader implements EntryReader {
         if (level != ReadLevel.LINEARIZABLE || revision == NO_REVISION || lease == null || leased == null || ended) {
             return false;
         }
-        LeasedCopies.CachedRead<Entry> copy = leasedEntry(lease, leased, key);
+        LeasedNearCache.CachedRead<Entry> copy = leasedEntry(lease, leased, key);
         Entry entry = copy == null ? null : copy.entry();
         return entry != null && entry.version() == revision && entry.expiresAtMillis() == expiresAtMillis;
     }
@@ -157,7 +157,7 @@ final class NearCacheReader implements EntryReader {
     @Override
     public @Nullable Entry copy(Bytes key, ReadLevel level) {
         if (level == ReadLevel.LINEARIZABLE && lease != null && leased != null && !ended) {
-            LeasedCopies.CachedRead<Entry> copy = leasedEntry(lease, leased, key);
+            LeasedNearCache.CachedRead<Entry> copy = leasedEntry(lease, leased, key);
             return copy == null ? null : copy.entry();
         }
         return level == ReadLevel.LINEARIZABLE || ended ? null : cachedEntry(key, level);
@@ -169,7 +169,7 @@ final class NearCacheReader implements EntryReader {
             subscribe();
         }
         long now = System.nanoTime();
-        NearCopies.Fence fence = copies.fence(now);
+        BoundedStalenessCache.Fence fence = copies.fence(now);
         if (fence != null) {
             send(fence);
         }
@@ -191,7 +191,7 @@ final class NearCacheReader implements EntryReader {
         }
     }
 
-    private void send(NearCopies.Fence fence) {
+    private void send(BoundedStalenessCache.Fence fence) {
         Member asked = servers.current();
         var unused = channels.call(asked, new Request.Fence(), FENCE_TIMEOUT).whenComplete((response, failure) -> {
             if (response instanceof Response.Entries answer) {

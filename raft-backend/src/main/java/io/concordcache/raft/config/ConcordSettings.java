@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConcordSettings(
         StoreSettings node,
-        List<CacheLayer> caches,
+        List<CacheSettingsLayer> caches,
         List<String> serializationAllow,
         FilterMode serializationFilter,
-        SingleNodeFilter singleNodeFilter,
+        SingleNodeFilterMode singleNodeFilter,
         int maxDepth,
         List<EffectiveSetting> effective) {
 
@@ -58,24 +58,24 @@ public record ConcordSettings(
      * @param aliases further names by which layers match the same cache
      */
     public CacheSettings cacheSettings(String cacheName, String... aliases) {
-        List<CacheLayer> layers = matchingLayers(cacheName, aliases).toList();
-        List<CacheLayer> limiting = limitingLayers(cacheName, aliases).toList();
-        Duration timeToLive = first(limiting, CacheLayer::timeToLive);
+        List<CacheSettingsLayer> layers = matchingLayers(cacheName, aliases).toList();
+        List<CacheSettingsLayer> limiting = limitingLayers(cacheName, aliases).toList();
+        Duration timeToLive = first(limiting, CacheSettingsLayer::timeToLive);
         return new CacheSettings(
-                Objects.requireNonNullElse(first(limiting, CacheLayer::maxEntries), CacheSettings.UNLIMITED),
-                Objects.requireNonNullElse(first(limiting, CacheLayer::maxBytes), CacheSettings.UNLIMITED),
-                CacheLayer.NO_TIME_TO_LIVE.equals(timeToLive) ? null : timeToLive,
-                first(layers, CacheLayer::statistics),
-                first(layers, CacheLayer::management),
-                Objects.requireNonNull(first(layers, CacheLayer::readLevel)),
+                Objects.requireNonNullElse(first(limiting, CacheSettingsLayer::maxEntries), CacheSettings.UNLIMITED),
+                Objects.requireNonNullElse(first(limiting, CacheSettingsLayer::maxBytes), CacheSettings.UNLIMITED),
+                CacheSettingsLayer.NO_TIME_TO_LIVE.equals(timeToLive) ? null : timeToLive,
+                first(layers, CacheSettingsLayer::statistics),
+                first(layers, CacheSettingsLayer::management),
+                Objects.requireNonNull(first(layers, CacheSettingsLayer::readLevel)),
                 new CacheSettings.Near(
-                        Objects.requireNonNull(first(layers, CacheLayer::nearCache)),
-                        Objects.requireNonNull(first(layers, CacheLayer::nearCacheMaxEntries)),
-                        Objects.requireNonNull(first(layers, CacheLayer::nearCacheMaxStaleness))),
-                Objects.requireNonNull(first(layers, CacheLayer::compression)),
-                Objects.requireNonNull(first(layers, CacheLayer::compressionThreshold)),
-                Objects.requireNonNull(first(layers, CacheLayer::refreshAfter)),
-                Objects.requireNonNull(first(layers, CacheLayer::marshaller)));
+                        Objects.requireNonNull(first(layers, CacheSettingsLayer::nearCache)),
+                        Objects.requireNonNull(first(layers, CacheSettingsLayer::nearCacheMaxEntries)),
+                        Objects.requireNonNull(first(layers, CacheSettingsLayer::nearCacheMaxStaleness))),
+                Objects.requireNonNull(first(layers, CacheSettingsLayer::compression)),
+                Objects.requireNonNull(first(layers, CacheSettingsLayer::compressionThreshold)),
+                Objects.requireNonNull(first(layers, CacheSettingsLayer::refreshAfter)),
+                Objects.requireNonNull(first(layers, CacheSettingsLayer::marshaller)));
     }
 
     /**
@@ -93,7 +93,7 @@ public record ConcordSettings(
      */
     public FilterMode filterMode() {
         boolean alone = node instanceof MemberSettings member && member.cluster() == null && member.listen() == null;
-        return alone && serializationFilter == FilterMode.DEFAULT && singleNodeFilter == SingleNodeFilter.WARN
+        return alone && serializationFilter == FilterMode.DEFAULT && singleNodeFilter == SingleNodeFilterMode.WARN
                 ? FilterMode.WARN
                 : serializationFilter;
     }
@@ -143,7 +143,7 @@ public record ConcordSettings(
      * Returns the layers that may bound or expire a cache. {@code caches.default} never does so for flags and sessions,
      * and no layer does for Hibernate's timestamps.
      */
-    Stream<CacheLayer> limitingLayers(String cacheName, String... aliases) {
+    Stream<CacheSettingsLayer> limitingLayers(String cacheName, String... aliases) {
         if (CacheDefinition.isTimestampsRegion(cacheName)) {
             return Stream.empty();
         }
@@ -153,13 +153,13 @@ public record ConcordSettings(
     }
 
     /** Returns the layers that match the cache, most specific first. */
-    Stream<CacheLayer> matchingLayers(String cacheName, String... aliases) {
+    Stream<CacheSettingsLayer> matchingLayers(String cacheName, String... aliases) {
         return caches.stream()
                 .filter(layer -> layer.matches(cacheName) || Stream.of(aliases).anyMatch(layer::matches));
     }
 
-    private static <T> @Nullable T first(List<CacheLayer> layers, Function<CacheLayer, @Nullable T> component) {
-        for (CacheLayer layer : layers) {
+    private static <T> @Nullable T first(List<CacheSettingsLayer> layers, Function<CacheSettingsLayer, @Nullable T> component) {
+        for (CacheSettingsLayer layer : layers) {
             T value = component.apply(layer);
             if (value != null) {
                 return value;

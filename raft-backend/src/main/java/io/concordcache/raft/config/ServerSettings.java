@@ -28,10 +28,10 @@ public record ServerSettings(
     /**
      * Returns the settings that can be given as options. Secrets cannot, because other users can see a command line.
      */
-    public static List<CommandOption> options() {
+    public static List<CliOption> options() {
         return SettingTable.NODE.stream()
                 .filter(ServerSettings::isOption)
-                .map(CommandOption::of)
+                .map(CliOption::of)
                 .toList();
     }
 
@@ -45,7 +45,7 @@ public record ServerSettings(
     /** Returns the setting's option names for the reference; empty if it has none. */
     static String option(Setting<?> setting) {
         return isOption(setting)
-                ? "`" + String.join("`, `", CommandOption.of(setting).names()) + "`"
+                ? "`" + String.join("`, `", CliOption.of(setting).names()) + "`"
                 : "";
     }
 
@@ -71,7 +71,7 @@ public record ServerSettings(
             }
         }
         all.addAll(sources.fromSystemProperties());
-        options.forEach((key, text) -> all.add(CommandOption.raw(key, text)));
+        options.forEach((key, text) -> all.add(CliOption.raw(key, text)));
 
         String singleAddress = DEFAULT_ADDRESS;
         Map<String, RawValue> byKey = new LinkedHashMap<>();

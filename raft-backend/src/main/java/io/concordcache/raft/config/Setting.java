@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Setting<T>(
         String key,
-        ValueType<T> type,
+        SettingType<T> type,
         @Nullable T defaultValue,
         boolean secret,
         String description,
@@ -27,7 +27,7 @@ record Setting<T>(
 
     private static final String MASK = "********";
 
-    static <T> Setting<T> of(String key, ValueType<T> type, @Nullable T defaultValue, String about) {
+    static <T> Setting<T> of(String key, SettingType<T> type, @Nullable T defaultValue, String about) {
         return new Setting<>(key, type, defaultValue, false, about, "", "", Set.of(NodeRole.values()));
     }
 

@@ -43,14 +43,14 @@ final class SettingTable {
 
     static final Setting<String> CLUSTER_NAME = Setting.of(
             "cluster.name",
-            ValueType.name(),
+            SettingType.name(),
             MemberSettings.DEFAULT_CLUSTER_NAME,
             "The name of the cluster that the node belongs to. Nodes with different names never"
                     + " exchange entries.");
 
     static final Setting<Durability> DURABILITY = Setting.of(
                     "durability",
-                    ValueType.choice("word", List.of(Durability.values())),
+                    SettingType.choice("word", List.of(Durability.values())),
                     Durability.MEMORY,
                     "Which failures the entries survive. `memory`: none; a single node loses them when its"
                             + " last cache manager closes, and a cluster when a majority of its members has stopped. A"
@@ -66,7 +66,7 @@ final class SettingTable {
 
     static final Setting<Path> DIRECTORY = Setting.of(
                     "directory",
-                    ValueType.directory().orWord("none", null),
+                    SettingType.directory().orWord("none", null),
                     null,
                     "The data directory for the log and the snapshots. It is created if missing, and each"
                             + " node needs its own. Requires durability `disk` or `fsync`. For a directory named"
@@ -75,7 +75,7 @@ final class SettingTable {
 
     static final Setting<HostPort> LISTEN = Setting.of(
                     "listen",
-                    ValueType.address().orWord("none", null),
+                    SettingType.address().orWord("none", null),
                     null,
                     "The address to listen on. With `none`, a member listens on its own address from the"
                             + " member list. An embedded single node opens no port, and warns if this is set. Without"
@@ -85,7 +85,7 @@ final class SettingTable {
 
     static final Setting<Boolean> TLS = Setting.of(
                     "tls.enabled",
-                    ValueType.bool(),
+                    SettingType.bool(),
                     false,
                     "Whether member and client connections use TLS 1.3. Must be the same on all members and"
                             + " clients. The TLS files are checked for changes every second. New connections use the"
@@ -94,7 +94,7 @@ final class SettingTable {
 
     static final Setting<Path> TLS_CERTIFICATE = Setting.of(
                     "tls.certificate",
-                    ValueType.directory().orWord("none", null),
+                    SettingType.directory().orWord("none", null),
                     null,
                     "PEM file with this node's certificate, followed by its intermediate CAs. A member's"
                             + " certificate must have the host by which others reach it as a subject alternative name,"
@@ -103,7 +103,7 @@ final class SettingTable {
 
     static final Setting<Path> TLS_KEY = Setting.of(
                     "tls.key",
-                    ValueType.directory().orWord("none", null),
+                    SettingType.directory().orWord("none", null),
                     null,
                     "PEM file with the private key of `tls.certificate`. The formats are PKCS #8 (encrypted"
                             + " or not), PKCS #1 and SEC 1. Make it readable only by the node's account.")
@@ -111,7 +111,7 @@ final class SettingTable {
 
     static final Setting<Path> TLS_KEYSTORE = Setting.of(
                     "tls.keystore",
-                    ValueType.directory().orWord("none", null),
+                    SettingType.directory().orWord("none", null),
                     null,
                     "PKCS #12 or JKS file with this node's certificate and key, instead of"
                             + " `tls.certificate` and `tls.key`.")
@@ -119,7 +119,7 @@ final class SettingTable {
 
     static final Setting<Path> TLS_KEYSTORE_PASSWORD_FILE = Setting.of(
                     "tls.keystore-password-file",
-                    ValueType.directory().orWord("none", null),
+                    SettingType.directory().orWord("none", null),
                     null,
                     "File whose first line is the password of `tls.keystore` or of an encrypted `tls.key`."
                             + " It is also used for `tls.trust` if that is a PKCS #12 or JKS file.")
@@ -127,7 +127,7 @@ final class SettingTable {
 
     static final Setting<String> TLS_KEYSTORE_PASSWORD = Setting.of(
                     "tls.keystore-password",
-                    ValueType.text("password", "a password").orWord("none", null),
+                    SettingType.text("password", "a password").orWord("none", null),
                     null,
                     "The password itself, instead of `tls.keystore-password-file`. Accepted only as an"
                             + " environment variable or in the `Properties`, because other sources could expose it.")
@@ -136,7 +136,7 @@ final class SettingTable {
 
     static final Setting<Path> TLS_TRUST = Setting.of(
                     "tls.trust",
-                    ValueType.directory().orWord("none", null),
+                    SettingType.directory().orWord("none", null),
                     null,
                     "PEM, PKCS #12 or JKS file with the trusted CA certificates. Any certificate that one"
                             + " of these CAs has signed is accepted, so use a CA dedicated to this cluster.")
@@ -144,14 +144,14 @@ final class SettingTable {
 
     static final Setting<String> TLS_CLIENT_CERTIFICATE = Setting.of(
                     "tls.client-certificate",
-                    ValueType.choiceOf("word", "required", "optional"),
+                    SettingType.choiceOf("word", "required", "optional"),
                     "required",
                     "Whether clients must present a certificate. Members always present theirs to each" + " other.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Path> ACCESS_FILE = Setting.of(
                     "access.file",
-                    ValueType.directory().orWord("none", null),
+                    SettingType.directory().orWord("none", null),
                     null,
                     "File that grants clients the roles to read, write and administer caches, by"
                             + " certificate name or by token. See `SECURITY.md` for the format. With `none`, every"
@@ -161,7 +161,7 @@ final class SettingTable {
 
     static final Setting<Path> TOKEN_FILE = Setting.of(
                     "token.file",
-                    ValueType.directory().orWord("none", null),
+                    SettingType.directory().orWord("none", null),
                     null,
                     "File whose first line is the token that this client presents to the members. Requires"
                             + " `tls.enabled`. Read once at startup.")
@@ -169,7 +169,7 @@ final class SettingTable {
 
     static final Setting<String> TOKEN = Setting.of(
                     "token.value",
-                    ValueType.text("token", "a token").orWord("none", null),
+                    SettingType.text("token", "a token").orWord("none", null),
                     null,
                     "The token itself, instead of `token.file`. Accepted only as an environment variable or"
                             + " in the `Properties`, because other sources could expose it.")
@@ -178,7 +178,7 @@ final class SettingTable {
 
     static final Setting<Long> CONNECTION_LIMIT = Setting.of(
                     "limits.connections",
-                    ValueType.count("number of connections", 1, Integer.MAX_VALUE),
+                    SettingType.count("number of connections", 1, Integer.MAX_VALUE),
                     (long) SecuritySettings.Limits.DEFAULT.connections(),
                     "The maximum number of incoming connections to a member. Further connections are closed"
                             + " immediately. A client opens two to each member that it uses, and members open a few to"
@@ -189,7 +189,7 @@ final class SettingTable {
 
     static final Setting<Long> ADDRESS_LIMIT = Setting.of(
                     "limits.connections-per-address",
-                    ValueType.count("number of connections", 1, Integer.MAX_VALUE),
+                    SettingType.count("number of connections", 1, Integer.MAX_VALUE),
                     (long) SecuritySettings.Limits.DEFAULT.connectionsPerAddress(),
                     "The maximum number of incoming connections from one address.")
             .withTradeOffs("Clients that share an address are refused.", "One faulty host can use up all connections.")
@@ -197,7 +197,7 @@ final class SettingTable {
 
     static final Setting<Long> CACHE_LIMIT = Setting.of(
                     "limits.caches",
-                    ValueType.count("number of caches", 1, Integer.MAX_VALUE),
+                    SettingType.count("number of caches", 1, Integer.MAX_VALUE),
                     (long) SecuritySettings.Limits.DEFAULT.caches(),
                     "The maximum number of caches. The leader's setting applies.")
             .withTradeOffs("Caches cannot be created.", "A faulty caller can fill the heap with empty caches.")
@@ -205,7 +205,7 @@ final class SettingTable {
 
     static final Setting<String> PLAINTEXT = Setting.of(
                     "plaintext",
-                    ValueType.choiceOf("word", "loopback", "allowed"),
+                    SettingType.choiceOf("word", "loopback", "allowed"),
                     "loopback",
                     "Where a member may listen without TLS. `loopback`: only on a loopback address."
                             + " `allowed`: on any address.")
@@ -213,7 +213,7 @@ final class SettingTable {
 
     static final Setting<List<Member>> MEMBERS = Setting.of(
                     "members",
-                    ValueType.members().orWord("none", null),
+                    SettingType.members().orWord("none", null),
                     null,
                     "The initial members of the cluster, including this one. List 1, 3, 5 or 7 members, or"
                             + " any number if `members.voters` is a number, and use the same list on each. With"
@@ -224,7 +224,7 @@ final class SettingTable {
 
     static final Setting<HostPort> MEMBERS_DNS = Setting.of(
                     "members.dns",
-                    ValueType.address().orWord("none", null),
+                    SettingType.address().orWord("none", null),
                     null,
                     "A DNS name that resolves to all members, with their common port, instead of `members`."
                             + " It is resolved at startup, for about a minute until it returns `members.count`"
@@ -237,7 +237,7 @@ final class SettingTable {
 
     static final Setting<Path> MEMBERS_FILE = Setting.of(
                     "members.file",
-                    ValueType.directory().orWord("none", null),
+                    SettingType.directory().orWord("none", null),
                     null,
                     "A file that lists the members, one per line, instead of `members`. `#` starts a"
                             + " comment. The file is read at each start as the seed list, so it may change while"
@@ -246,7 +246,7 @@ final class SettingTable {
 
     static final Setting<Long> MEMBERS_COUNT = Setting.of(
                     "members.count",
-                    ValueType.count("number of members", 1, 99),
+                    SettingType.count("number of members", 1, 99),
                     3L,
                     "The number of addresses to expect from `members.dns`. Addresses appear one by one"
                             + " during a deployment, so DNS alone cannot tell when the list is complete. If"
@@ -257,7 +257,7 @@ final class SettingTable {
 
     static final Setting<Long> MEMBERS_VOTERS = Setting.of(
                     "members.voters",
-                    ValueType.count("number of members", 1, 7)
+                    SettingType.count("number of members", 1, 7)
                             .withAllowed("1, 3, 5 or 7")
                             .orWord("all", (long) ClusterSettings.ALL),
                     (long) ClusterSettings.ALL,
@@ -274,7 +274,7 @@ final class SettingTable {
 
     static final Setting<Duration> MEMBERS_AWAY = Setting.of(
                     "members.away",
-                    ValueType.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
+                    SettingType.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
                     ClusterSettings.DEFAULT_AWAY,
                     "How long a member may be unreachable before it is replaced, if `members.voters` is a"
                             + " number. A member that returns later rejoins and copies the data from the others. With"
@@ -287,7 +287,7 @@ final class SettingTable {
 
     static final Setting<LostMajorityPolicy> LOST_MAJORITY = Setting.of(
                     "lost-majority",
-                    ValueType.choice("word", List.of(LostMajorityPolicy.values())),
+                    SettingType.choice("word", List.of(LostMajorityPolicy.values())),
                     LostMajorityPolicy.WAIT,
                     "The recovery policy after a majority of the members has restarted without its data."
                             + " `wait`: the cluster is unavailable until the others return, or until `concord members"
@@ -304,7 +304,7 @@ final class SettingTable {
 
     static final Setting<String> MEMBER = Setting.of(
                     "member",
-                    ValueType.text("id or address", "a:7800 or one").orWord("none", null),
+                    SettingType.text("id or address", "a:7800 or one").orWord("none", null),
                     null,
                     "Which of the members this node is. With `none`, it is the one member whose address"
                             + " belongs to this machine. If `members.voters` is a number, a member that is not in the"
@@ -313,7 +313,7 @@ final class SettingTable {
 
     static final Setting<Boolean> JOIN = Setting.of(
                     "join",
-                    ValueType.bool(),
+                    SettingType.bool(),
                     false,
                     "Whether this node, starting with an empty directory, waits to be added to an existing"
                             + " cluster. `members` then lists this node and some existing members.")
@@ -321,7 +321,7 @@ final class SettingTable {
 
     static final Setting<List<Member>> SERVERS = Setting.of(
                     "servers",
-                    ValueType.members().orWord("none", null),
+                    SettingType.members().orWord("none", null),
                     null,
                     "The servers that this JVM connects to as a client. Equivalent to the URI"
                             + " `concord://host:port,host:port`. A subset is enough; the client discovers the others.")
@@ -329,7 +329,7 @@ final class SettingTable {
 
     static final Setting<Boolean> START_WITHOUT_SERVERS = Setting.of(
                     "start-without-servers",
-                    ValueType.bool(),
+                    SettingType.bool(),
                     false,
                     "Whether a client starts even if no server responds within `operation-timeout`. Its"
                             + " calls then fail fast, as in any outage, until it has connected. The start still fails"
@@ -338,7 +338,7 @@ final class SettingTable {
 
     static final Setting<Duration> OPERATION_TIMEOUT = Setting.of(
                     "operation-timeout",
-                    ValueType.duration(Duration.ofMillis(100), Duration.ofDays(1)),
+                    SettingType.duration(Duration.ofMillis(100), Duration.ofDays(1)),
                     MemberSettings.DEFAULT_OPERATION_TIMEOUT,
                     "How long a cache operation may take before it fails. It also limits a client's wait"
                             + " for a server at startup, but not a member's start. On a member, 40% of it caps the"
@@ -350,7 +350,7 @@ final class SettingTable {
 
     static final Setting<Duration> READ_LEASE = Setting.of(
                     "read-lease",
-                    ValueType.duration(Duration.ofMillis(1), Duration.ofHours(1))
+                    SettingType.duration(Duration.ofMillis(1), Duration.ofHours(1))
                             .orWord("off", Duration.ZERO),
                     MemberSettings.DEFAULT_READ_LEASE,
                     "The duration of a read lease, during which a member serves linearizable reads from its"
@@ -366,7 +366,7 @@ final class SettingTable {
 
     static final Setting<Long> FEATURE_LEVEL = Setting.of(
                     "feature-level",
-                    ValueType.count("level", FeatureLevel.INITIAL, FeatureLevel.LATEST)
+                    SettingType.count("level", FeatureLevel.INITIAL, FeatureLevel.LATEST)
                             .orWord("auto", (long) MemberSettings.AUTO_LEVEL),
                     (long) MemberSettings.AUTO_LEVEL,
                     "The [feature level](upgrades.md#feature-levels) to raise the store to, as soon as all"
@@ -380,7 +380,7 @@ final class SettingTable {
 
     static final Setting<Compression> LINK_COMPRESSION = Setting.of(
                     "link-compression",
-                    ValueType.choice("word", List.of(Compression.values())),
+                    SettingType.choice("word", List.of(Compression.values())),
                     Compression.OFF,
                     "How a member compresses the log entries, snapshots and forwarded writes that it sends"
                             + " to other members. Useful over long distances. `lz4` needs `at.yawk.lz4:lz4-java`;"
@@ -392,7 +392,7 @@ final class SettingTable {
 
     static final Setting<Long> SNAPSHOT_ENTRIES = Setting.of(
                     "snapshot.entries",
-                    ValueType.count("number of log entries", 1, 1_000_000_000),
+                    SettingType.count("number of log entries", 1, 1_000_000_000),
                     SnapshotTriggers.DEFAULT.entries(),
                     "The number of applied log entries after which a snapshot is taken and the log is"
                             + " compacted. Whichever of the three snapshot limits is reached first triggers the"
@@ -405,7 +405,7 @@ final class SettingTable {
 
     static final Setting<Long> SNAPSHOT_BYTES = Setting.of(
                     "snapshot.bytes",
-                    ValueType.size(64 * KB, 64 * GB),
+                    SettingType.size(64 * KB, 64 * GB),
                     SnapshotTriggers.DEFAULT.bytes(),
                     "The log growth after which a snapshot is taken. The log must also have grown by at"
                             + " least the size of the last snapshot. At its default, the same condition applies as for"
@@ -417,7 +417,7 @@ final class SettingTable {
 
     static final Setting<Duration> SNAPSHOT_INTERVAL = Setting.of(
                     "snapshot.interval",
-                    ValueType.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
+                    SettingType.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
                     SnapshotTriggers.DEFAULT.interval(),
                     "The time after which a snapshot is taken if anything was written since the last one."
                             + " At its default, the same condition applies as for `snapshot.entries`.")
@@ -427,7 +427,7 @@ final class SettingTable {
 
     static final Setting<Long> KEY_LIMIT = Setting.of(
                     "limits.key",
-                    ValueType.size(64, MB),
+                    SettingType.size(64, MB),
                     (long) SizeLimits.DEFAULT.keyBytes(),
                     "The maximum size of a serialized key. A larger key is rejected before anything is"
                             + " written. At most half of `limits.log-entry`. Each node checks its own writes, as for"
@@ -438,7 +438,7 @@ final class SettingTable {
 
     static final Setting<Long> VALUE_LIMIT = Setting.of(
                     "limits.value",
-                    ValueType.size(KB, 128 * MB),
+                    SettingType.size(KB, 128 * MB),
                     (long) SizeLimits.DEFAULT.valueBytes(),
                     "The maximum size of a stored value. A larger value is rejected before anything is"
                             + " written. Each node checks its own writes: a server checks those of its HTTP API, but"
@@ -449,7 +449,7 @@ final class SettingTable {
 
     static final Setting<MemoryLimit> MEMORY_MAX = Setting.of(
                     "memory.max",
-                    ValueType.memory(4 * MB).orWord("auto", MemoryLimit.AUTO),
+                    SettingType.memory(4 * MB).orWord("auto", MemoryLimit.AUTO),
                     MemoryLimit.AUTO,
                     "The heap budget of the store for entries, near caches and buffers. Near the budget,"
                             + " entries of bounded caches are evicted; at the budget, writes that add data are"
@@ -461,7 +461,7 @@ final class SettingTable {
 
     static final Setting<Long> LOG_ENTRY_LIMIT = Setting.of(
                     "limits.log-entry",
-                    ValueType.size(64 * KB, 4 * MB - KB),
+                    SettingType.size(64 * KB, 4 * MB - KB),
                     (long) SizeLimits.DEFAULT.logEntryBytes(),
                     "The maximum size of an entry of the replicated log. Larger writes are split into"
                             + " chunks. The transport limits it to less than 4MB.")
@@ -471,7 +471,7 @@ final class SettingTable {
 
     static final Setting<List<String>> ALLOWED_CLASSES = Setting.of(
                     "serialization.allow",
-                    ValueType.classPatterns(),
+                    SettingType.classPatterns(),
                     List.of(),
                     "Classes that are allowed in keys and values in addition to those that"
                             + " `serialization.filter` admits. The declared types of their fields are allowed too. A"
@@ -484,7 +484,7 @@ final class SettingTable {
 
     static final Setting<HostPort> ADMIN = Setting.of(
                     "admin",
-                    ValueType.address().orWord("none", null),
+                    SettingType.address().orWord("none", null),
                     null,
                     "The address on which `concord server` serves the console, the HTTP API, health and"
                             + " metrics. `none` disables the admin port. A non-loopback address requires `tls.enabled`"
@@ -493,14 +493,14 @@ final class SettingTable {
 
     static final Setting<String> ADMIN_CLIENT_CERTIFICATE = Setting.of(
                     "admin-client-certificate",
-                    ValueType.choiceOf("word", "required", "optional"),
+                    SettingType.choiceOf("word", "required", "optional"),
                     "optional",
                     "Whether callers of the admin port, including health probes, must present a" + " certificate.")
             .onlyFor(Set.of(NodeRole.SERVER));
 
     static final Setting<FilterMode> CLASS_FILTER = Setting.of(
                     "serialization.filter",
-                    ValueType.choice("word", List.of(FilterMode.values())),
+                    SettingType.choice("word", List.of(FilterMode.values())),
                     FilterMode.DEFAULT,
                     "Which classes are allowed in keys and values without being listed in"
                             + " `serialization.allow`. `strict`: the declared key and value types of the caches, the"
@@ -515,10 +515,10 @@ final class SettingTable {
                             + " reads them.")
             .onlyFor(APPLICATIONS);
 
-    static final Setting<SingleNodeFilter> SINGLE_NODE_FILTER = Setting.of(
+    static final Setting<SingleNodeFilterMode> SINGLE_NODE_FILTER = Setting.of(
                     "serialization.single-node",
-                    ValueType.choice("word", List.of(SingleNodeFilter.values())),
-                    SingleNodeFilter.WARN,
+                    SettingType.choice("word", List.of(SingleNodeFilterMode.values())),
+                    SingleNodeFilterMode.WARN,
                     "How a single node, whose entries all come from its own JVM, treats a class that"
                             + " `serialization.filter=default` would reject in a cluster. `warn`: stores it and logs"
                             + " one warning per class. `reject`: rejects it as a cluster does; use this in tests.")
@@ -526,7 +526,7 @@ final class SettingTable {
 
     static final Setting<Long> MAX_DEPTH = Setting.of(
                     "serialization.max-depth",
-                    ValueType.count("number of objects", 20, 100_000),
+                    SettingType.count("number of objects", 20, 100_000),
                     (long) StandardMarshaller.DEFAULT_MAX_DEPTH,
                     "The maximum nesting depth of objects in a key, a value or a session attribute. A"
                             + " collection counts as one level, so a many-to-many graph needs up to three per entity."
@@ -539,7 +539,7 @@ final class SettingTable {
 
     static final Setting<Long> MAX_ENTRIES = Setting.of(
                     "max-entries",
-                    ValueType.count("number of entries", 1, 1_000_000_000_000L)
+                    SettingType.count("number of entries", 1, 1_000_000_000_000L)
                             .orWord(CacheSettings.UNLIMITED_WORD, CacheSettings.UNLIMITED),
                     10_000L,
                     "The maximum number of entries in the cache. Beyond it, entries are evicted.")
@@ -548,7 +548,7 @@ final class SettingTable {
 
     static final Setting<Long> MAX_BYTES = Setting.of(
                     "max-bytes",
-                    ValueType.size(KB, 16_384 * GB).orWord(CacheSettings.UNLIMITED_WORD, CacheSettings.UNLIMITED),
+                    SettingType.size(KB, 16_384 * GB).orWord(CacheSettings.UNLIMITED_WORD, CacheSettings.UNLIMITED),
                     64 * MB,
                     "The maximum total size of the cache's stored keys and values. Beyond it, entries are"
                             + " evicted.")
@@ -556,16 +556,16 @@ final class SettingTable {
 
     static final Setting<Duration> TIME_TO_LIVE = Setting.of(
                     "time-to-live",
-                    ValueType.duration(Duration.ofMillis(1), Duration.ofDays(3650))
-                            .orWord("none", CacheLayer.NO_TIME_TO_LIVE),
-                    CacheLayer.NO_TIME_TO_LIVE,
+                    SettingType.duration(Duration.ofMillis(1), Duration.ofDays(3650))
+                            .orWord("none", CacheSettingsLayer.NO_TIME_TO_LIVE),
+                    CacheSettingsLayer.NO_TIME_TO_LIVE,
                     "The TTL of an entry after its creation or last update. Applies only if the cache's"
                             + " JCache configuration leaves the expiry policy at eternal.")
             .withTradeOffs("Entries expire before they are used again.", "Readers see stale data for longer.");
 
     static final Setting<Duration> REFRESH_AFTER = Setting.of(
                     "refresh-after",
-                    ValueType.duration(Duration.ofMillis(1), Duration.ofDays(3650))
+                    SettingType.duration(Duration.ofMillis(1), Duration.ofDays(3650))
                             .orWord("off", Duration.ZERO),
                     Duration.ZERO,
                     "The entry age after which a hit triggers a background reload on one node. The hit"
@@ -578,7 +578,7 @@ final class SettingTable {
 
     static final Setting<Boolean> STATISTICS = Setting.of(
                     "statistics",
-                    ValueType.bool(),
+                    SettingType.bool(),
                     null,
                     "Whether statistics are enabled when the cache is created. If not set, its JCache"
                             + " configuration decides.")
@@ -586,7 +586,7 @@ final class SettingTable {
 
     static final Setting<Boolean> MANAGEMENT = Setting.of(
                     "management",
-                    ValueType.bool(),
+                    SettingType.bool(),
                     null,
                     "Whether the configuration MXBean is registered when the cache is created. If not set,"
                             + " its JCache configuration decides.")
@@ -594,7 +594,7 @@ final class SettingTable {
 
     static final Setting<ReadLevel> READ_LEVEL = Setting.of(
                     "read-level",
-                    ValueType.choice("word", List.of(ReadLevel.values())),
+                    SettingType.choice("word", List.of(ReadLevel.values())),
                     ReadLevel.LINEARIZABLE,
                     "The consistency of reads in a cluster. `linearizable`: the latest acknowledged value."
                             + " `session`: read-your-writes and monotonic reads within this JVM. `eventual`: whatever"
@@ -607,7 +607,7 @@ final class SettingTable {
 
     static final Setting<Boolean> NEAR_CACHE = Setting.of(
                     "near-cache",
-                    ValueType.onOff(),
+                    SettingType.onOff(),
                     true,
                     "Whether deserialized values are cached in this JVM, so that a hit skips"
                             + " deserialization. On a member this does not affect consistency, because every read"
@@ -618,7 +618,7 @@ final class SettingTable {
 
     static final Setting<Long> NEAR_CACHE_MAX_ENTRIES = Setting.of(
                     "near-cache-max-entries",
-                    ValueType.count("number of entries", 1, 1_000_000_000L),
+                    SettingType.count("number of entries", 1, 1_000_000_000L),
                     10_000L,
                     "The maximum number of near-cache entries.")
             .withTradeOffs(
@@ -628,7 +628,7 @@ final class SettingTable {
 
     static final Setting<Duration> NEAR_CACHE_MAX_STALENESS = Setting.of(
                     "near-cache-max-staleness",
-                    ValueType.duration(Duration.ofMillis(100), Duration.ofMinutes(10)),
+                    SettingType.duration(Duration.ofMillis(100), Duration.ofMinutes(10)),
                     Duration.ofSeconds(1),
                     "The staleness bound for `session` and `eventual` reads on a client. A near-cache entry"
                             + " that was overwritten longer ago is never served, even if the connection that delivers"
@@ -640,7 +640,7 @@ final class SettingTable {
 
     static final Setting<ValueFormat> MARSHALLER = Setting.of(
                     "marshaller",
-                    ValueType.choice("word", List.of(ValueFormat.values())),
+                    SettingType.choice("word", List.of(ValueFormat.values())),
                     ValueFormat.JAVA,
                     "How this JVM serializes the values of a JCache or Spring cache. `java`: compact forms"
                             + " for simple types, otherwise Java serialization. `json`: Jackson 3 or 2, which must be"
@@ -651,7 +651,7 @@ final class SettingTable {
 
     static final Setting<Compression> COMPRESSION = Setting.of(
                     "compression",
-                    ValueType.choice("word", List.of(Compression.values())),
+                    SettingType.choice("word", List.of(Compression.values())),
                     Compression.OFF,
                     "How this JVM compresses large values before writing them. `lz4`: fast; needs"
                             + " `at.yawk.lz4:lz4-java` on the class path. `zstd`: smaller, but slower to write; needs"
@@ -662,7 +662,7 @@ final class SettingTable {
 
     static final Setting<Long> COMPRESSION_THRESHOLD = Setting.of(
                     "compression-threshold",
-                    ValueType.size(64, 128 * MB),
+                    SettingType.size(64, 128 * MB),
                     KB,
                     "The serialized size from which values are compressed.")
             .withTradeOffs("Compressing small values costs CPU and saves little.", "Large values stay uncompressed.")

@@ -64,11 +64,11 @@ final class SettingsAssembler {
         List<String> caches = byKey.keySet().stream()
                 .filter(key -> key.startsWith(SettingTable.CACHES))
                 .map(SettingTable::cacheIn)
-                .collect(Collectors.toCollection(() -> new TreeSet<>(CacheLayer.MOST_SPECIFIC_FIRST)))
+                .collect(Collectors.toCollection(() -> new TreeSet<>(CacheSettingsLayer.MOST_SPECIFIC_FIRST)))
                 .stream()
                 .filter(cache -> !cache.equals(SettingTable.DEFAULT_CACHE))
                 .toList();
-        List<CacheLayer> layers = new ArrayList<>();
+        List<CacheSettingsLayer> layers = new ArrayList<>();
         caches.forEach(cache -> layers.add(layer(cache)));
         layers.add(defaultLayer());
         return new ConcordSettings(
@@ -395,8 +395,8 @@ final class SettingsAssembler {
                         + " limits.log-entry";
     }
 
-    private CacheLayer layer(String cache) {
-        return new CacheLayer(
+    private CacheSettingsLayer layer(String cache) {
+        return new CacheSettingsLayer(
                 cache,
                 set(cache, SettingTable.MAX_ENTRIES),
                 set(cache, SettingTable.MAX_BYTES),
@@ -413,9 +413,9 @@ final class SettingsAssembler {
                 set(cache, SettingTable.MARSHALLER));
     }
 
-    private CacheLayer defaultLayer() {
-        CacheLayer set = layer(SettingTable.DEFAULT_CACHE);
-        return new CacheLayer(
+    private CacheSettingsLayer defaultLayer() {
+        CacheSettingsLayer set = layer(SettingTable.DEFAULT_CACHE);
+        return new CacheSettingsLayer(
                 SettingTable.DEFAULT_CACHE,
                 or(set.maxEntries(), SettingTable.MAX_ENTRIES),
                 or(set.maxBytes(), SettingTable.MAX_BYTES),

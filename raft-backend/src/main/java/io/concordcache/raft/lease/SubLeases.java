@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The sub-leases that a member grants to clients under its own read lease. A client may serve reads from its near cache
- * until its lease expires or the entry is invalidated. {@link LeasedCopies} is the client side. All times are
+ * until its lease expires or the entry is invalidated. {@link LeasedNearCache} is the client side. All times are
  * nanoseconds of the member's monotonic clock; only differences are meaningful. See {@code docs/adr/0023-sub-leases.md}
  * for the correctness argument.
  *

@@ -3,7 +3,7 @@ package io.concordcache.raft.marshal;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.inspect.DeserializationAnalyzer;
 import io.concordcache.raft.marshal.inspect.FieldTypes;
-import io.concordcache.raft.marshal.inspect.JdkClasses;
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.lang.reflect.Proxy;
 import java.lang.reflect.Type;
 import java.net.URL;
@@ -271,7 +271,7 @@ public final class ClassFilter {
         }
         if (mode == FilterMode.OFF
                 || patterns.matchEverything()
-                || JdkClasses.isHarmless(type)
+                || JdkClassAllowList.isHarmless(type)
                 || type == StoredForm.class
                 || type == StoredUrl.class
                 || type == StoredEntityProxy.class
@@ -279,13 +279,13 @@ public final class ClassFilter {
                 || reachable.contains(type)) {
             return Verdict.ALLOWED;
         }
-        boolean subtype = declared.stream().anyMatch(each -> !JdkClasses.isJdk(each) && each.isAssignableFrom(type));
+        boolean subtype = declared.stream().anyMatch(each -> !JdkClassAllowList.isJdk(each) && each.isAssignableFrom(type));
         if (subtype || patterns.matches(type) || isOrdinarySubtype(type, reachable)) {
             return Verdict.ALLOWED_WITH_FIELDS;
         }
         boolean data = admitsData()
-                && !JdkClasses.isJdk(type)
-                && (LibraryClasses.contains(type) || DeserializationAnalyzer.isPlain(type));
+                && !JdkClassAllowList.isJdk(type)
+                && (LibraryClassAllowList.contains(type) || DeserializationAnalyzer.isPlain(type));
         return data ? Verdict.ALLOWED : Verdict.DENIED;
     }
 
@@ -295,8 +295,8 @@ public final class ClassFilter {
      */
     private boolean isOrdinarySubtype(Class<?> type, Set<Class<?>> types) {
         return admitsData()
-                && !JdkClasses.isJdk(type)
-                && types.stream().anyMatch(each -> !JdkClasses.isJdk(each) && each.isAssignableFrom(type))
+                && !JdkClassAllowList.isJdk(type)
+                && types.stream().anyMatch(each -> !JdkClassAllowList.isJdk(each) && each.isAssignableFrom(type))
                 && !DeserializationAnalyzer.canRunArbitraryCode(type);
     }
 

@@ -1,6 +1,6 @@
 package io.concordcache.raft.marshal;
 
-import io.concordcache.raft.marshal.inspect.JdkClasses;
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -55,7 +55,7 @@ final class ClassResolver {
         known.put(StoredEntityProxy.class.getName(), StoredEntityProxy.class);
         List<ClassLoader> all = new ArrayList<>();
         for (Class<?> type : declared) {
-            if (!JdkClasses.isJdk(type)) {
+            if (!JdkClassAllowList.isJdk(type)) {
                 known.putIfAbsent(type.getName(), type);
                 add(type.getClassLoader(), all);
             }

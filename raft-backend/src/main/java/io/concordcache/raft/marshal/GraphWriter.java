@@ -47,7 +47,7 @@ final class GraphWriter extends ObjectOutputStream {
      * equal keys could get different back references, depending on whether two fields share an instance.
      */
     void writeGraph(Object root) throws IOException {
-        unified = KeyTypes.equalKeysGiveEqualBytes(root.getClass()) ? new HashMap<>() : null;
+        unified = StableKeyTypes.equalKeysGiveEqualBytes(root.getClass()) ? new HashMap<>() : null;
         writeObject(root);
         flush();
         if (refusal != null) {
@@ -79,7 +79,7 @@ final class GraphWriter extends ObjectOutputStream {
         } catch (MarshalException e) {
             throw refuse(e);
         }
-        if (unified != null && KeyTypes.isUnifiable(object.getClass())) {
+        if (unified != null && StableKeyTypes.isUnifiable(object.getClass())) {
             Object earlier = unified.putIfAbsent(object, object);
             return earlier == null ? object : earlier;
         }

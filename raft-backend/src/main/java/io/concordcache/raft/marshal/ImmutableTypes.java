@@ -1,6 +1,6 @@
 package io.concordcache.raft.marshal;
 
-import io.concordcache.raft.marshal.inspect.JdkClasses;
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.io.File;
 import java.lang.reflect.RecordComponent;
 import java.math.MathContext;
@@ -65,7 +65,7 @@ public final class ImmutableTypes {
             return true;
         }
         Class<?> type = object.getClass();
-        return JdkClasses.isJdk(type)
+        return JdkClassAllowList.isJdk(type)
                 && (contains(type)
                         || isJavaTime(type)
                         || LEAVES.contains(type)

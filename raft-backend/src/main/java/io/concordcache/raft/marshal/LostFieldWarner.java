@@ -1,7 +1,7 @@
 package io.concordcache.raft.marshal;
 
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.marshal.inspect.JdkClasses;
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.io.Externalizable;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
@@ -39,17 +39,17 @@ final class LostFieldWarner {
         if (type.isArray()
                 || !Serializable.class.isAssignableFrom(type)
                 || Externalizable.class.isAssignableFrom(type)
-                || LibraryClasses.contains(type)) {
+                || LibraryClassAllowList.contains(type)) {
             return "";
         }
         Class<?> parent = type;
         while (parent != null && Serializable.class.isAssignableFrom(parent)) {
-            if (JdkClasses.isJdk(parent) || writesItself(parent)) {
+            if (JdkClassAllowList.isJdk(parent) || writesItself(parent)) {
                 return "";
             }
             parent = parent.getSuperclass();
         }
-        for (Class<?> each = parent; each != null && !JdkClasses.isJdk(each); each = each.getSuperclass()) {
+        for (Class<?> each = parent; each != null && !JdkClassAllowList.isJdk(each); each = each.getSuperclass()) {
             for (Field field : each.getDeclaredFields()) {
                 if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT | Modifier.FINAL)) == 0) {
                     return "objects of class " + type.getName() + " are read from a cache without their field "

@@ -2,7 +2,7 @@ package io.concordcache.raft.marshal;
 
 import static java.util.Objects.requireNonNull;
 
-import io.concordcache.raft.marshal.inspect.JdkClasses;
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.io.Serializable;
 import java.lang.reflect.Array;
 import java.lang.reflect.Modifier;
@@ -89,8 +89,8 @@ final class StoredForm implements Serializable {
         } else if (object instanceof Record) {
             RecordShape shape = RecordShape.of(object.getClass());
             return shape == null ? object : new StoredForm(RECORD, shape.parts(object));
-        } else if (SpringPages.isUnpaged(object)) {
-            return new StoredForm(UNPAGED, SpringPages.sortOf(object));
+        } else if (UnpagedSupport.isUnpaged(object)) {
+            return new StoredForm(UNPAGED, UnpagedSupport.sortOf(object));
         }
         return isView(object.getClass()) ? copyOfView(object) : object;
     }
@@ -100,7 +100,7 @@ final class StoredForm implements Serializable {
      * key canonicalization does not preserve.
      */
     static Object ofDeclared(Class<?> type, Object value) {
-        if (!JdkClasses.isHarmless(type)
+        if (!JdkClassAllowList.isHarmless(type)
                 || GENERAL.contains(type)
                 || COMPARED.stream().noneMatch(each -> each.isAssignableFrom(type))) {
             return value;
@@ -111,7 +111,7 @@ final class StoredForm implements Serializable {
     }
 
     private static boolean isView(Class<?> type) {
-        return JdkClasses.isJdk(type) && !Modifier.isPublic(type.getModifiers());
+        return JdkClassAllowList.isJdk(type) && !Modifier.isPublic(type.getModifiers());
     }
 
     private static Object copyOfView(Object view) {
@@ -141,7 +141,7 @@ final class StoredForm implements Serializable {
             case PATH -> Path.of(String.valueOf(content));
             case RECORD -> RecordShape.ofParts(content);
             case OF_TYPE -> Array.get(requireNonNull(content), 0);
-            case UNPAGED -> SpringPages.unpaged(requireNonNull(content));
+            case UNPAGED -> UnpagedSupport.unpaged(requireNonNull(content));
             default ->
                 throw new MarshalException(
                         "the bytes are corrupt, or were written by a newer version of Concord: unknown" + " form "

@@ -24,10 +24,10 @@ import io.concordcache.raft.member.identity.IncarnationFiles;
 import io.concordcache.raft.member.identity.KnownMembers;
 import io.concordcache.raft.member.memory.DataLimit;
 import io.concordcache.raft.member.memory.Evictor;
-import io.concordcache.raft.member.memory.MemberBudgets;
-import io.concordcache.raft.member.memory.MemoryPressure;
+import io.concordcache.raft.member.memory.PeerDataLimits;
+import io.concordcache.raft.member.memory.EvictionDemand;
 import io.concordcache.raft.member.memory.WriteAdmission;
-import io.concordcache.raft.member.read.MemberReads;
+import io.concordcache.raft.member.read.ReplicaReader;
 import io.concordcache.raft.member.read.PeerConnections;
 import io.concordcache.raft.member.read.PeerReconnector;
 import io.concordcache.raft.member.read.ReadBarrier;
@@ -131,11 +131,11 @@ final class MemberComponents {
     final ReplicaSupervisor replicaSupervisor;
     final ReadBarrier barrier;
     final ReadConsistency consistency;
-    final MemberReads reads;
+    final ReplicaReader reads;
     final ReadLeaseManager leases;
     private final ClientLeaseManager clients;
-    private final MemberBudgets budgets;
-    private final MemoryPressure pressure;
+    private final PeerDataLimits budgets;
+    private final EvictionDemand pressure;
     final Evictor evictor;
     final MemberStatusReporter statusReporter;
     final PeerReconnector reconnector;
@@ -198,9 +198,9 @@ final class MemberComponents {
                 new ReplicaEventDispatcher());
         replicaSupervisor = new ReplicaSupervisor(replica, new RaftServerStarter());
 
-        budgets = new MemberBudgets(
+        budgets = new PeerDataLimits(
                 cluster == null ? null : cluster.self(), registrations.memory(), forwarding.channels());
-        pressure = new MemoryPressure(this::dataLimit, registrations.memory());
+        pressure = new EvictionDemand(this::dataLimit, registrations.memory());
         WriteAdmission admission = new WriteAdmission(
                 () -> replica.isLeading() ? replica.state() : null,
                 this::dataLimit,
@@ -230,7 +230,7 @@ final class MemberComponents {
                 clients);
         consistency =
                 new ReadConsistency(settings, replica, leases::requestIfDue, barrier, clock, writes, registrations);
-        reads = new MemberReads(consistency, replica, evictor, cluster == null);
+        reads = new ReplicaReader(consistency, replica, evictor, cluster == null);
         changeStreams = new ChangeStreams(subscriptions, replica, consistency, buffers, settings.limits());
         snapshots = new MemberSnapshots(replica, backgroundCommit, groupDirectory());
         copy = new StateExport(writes, replica, directory);

@@ -4,11 +4,11 @@ import io.concordcache.raft.access.AccessFileWatcher;
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.member.admin.ErrorWatchdog;
+import io.concordcache.raft.member.admin.FatalErrorWatchdog;
 import io.concordcache.raft.member.admin.FeatureLevelReconciler;
 import io.concordcache.raft.member.admin.MembershipMonitor;
 import io.concordcache.raft.member.identity.IncarnationFiles;
-import io.concordcache.raft.member.memory.MemberBudgets;
+import io.concordcache.raft.member.memory.PeerDataLimits;
 import io.concordcache.raft.member.replica.StartDeadline;
 import io.concordcache.raft.membership.Decision;
 import io.concordcache.raft.ratis.RatisMember;
@@ -57,7 +57,7 @@ final class MemberLifecycle {
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(10);
 
     private final MemberComponents components;
-    private final ErrorWatchdog watchdog;
+    private final FatalErrorWatchdog watchdog;
 
     /** The read barrier that startup is waiting for, or null. Confined to the starting thread. */
     private @Nullable CompletableFuture<Void> catchUp;
@@ -68,7 +68,7 @@ final class MemberLifecycle {
     MemberLifecycle(MemberComponents components) {
         this.components = components;
         this.watchdog =
-                new ErrorWatchdog(components.registrations.errors(), components.replicaSupervisor, components.admin);
+                new FatalErrorWatchdog(components.registrations.errors(), components.replicaSupervisor, components.admin);
     }
 
     MemberComponents components() {
@@ -120,7 +120,7 @@ final class MemberLifecycle {
         repeat(
                 components.snapshots::snapshotIfIdle,
                 components.settings.snapshots().interval().toMillis());
-        repeat(components::pollBudgets, MemberBudgets.POLL_MILLIS);
+        repeat(components::pollBudgets, PeerDataLimits.POLL_MILLIS);
         if (components.cluster != null) {
             repeat(this::supervise, SUPERVISE_MILLIS);
         }

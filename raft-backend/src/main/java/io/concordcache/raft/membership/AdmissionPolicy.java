@@ -60,7 +60,7 @@ public final class AdmissionPolicy {
                 && cluster.members().stream().anyMatch(listed -> listed.name().equals(added.name()));
         return added.isLaterLife() && !wasDropped
                 ? new Refused(added.name() + " is not a member; start it with join and an empty directory, then run:"
-                        + " concord members add " + Incarnations.first(added))
+                        + " concord members add " + IncarnationChooser.first(added))
                 : new Admitted(now.withVoter(added));
     }
 

@@ -91,7 +91,7 @@ final class JoinPolicy {
         }
         for (Member other : cluster.others()) {
             ProbeResult here = peers.at(other);
-            if (here != null && !Incarnations.first(here.member()).equals(other) && !here.hasGroup()) {
+            if (here != null && !IncarnationChooser.first(here.member()).equals(other) && !here.hasGroup()) {
                 return "the member at " + other.address() + " is " + here.member() + ", but the list says " + other
                         + "; give all members the same list";
             }

@@ -33,7 +33,7 @@ public final class RecoveryPolicy {
     /**
      * Decides one request.
      *
-     * @param isElectionStalled see {@link MemberPolicy#isElectionStalled}
+     * @param isElectionStalled see {@link MembershipDecider#isElectionStalled}
      */
     public static Outcome decide(ProbeResults peers, boolean isElectionStalled) {
         ProbeResult own = peers.own();
@@ -107,7 +107,7 @@ public final class RecoveryPolicy {
         Member self = own.member();
         List<Member> voters = new ArrayList<>(List.of(self));
         List<Member> replicas = new ArrayList<>();
-        for (Member member : RemovalPolicy.hasMoved(peers) ? List.<Member>of() : own.all()) {
+        for (Member member : RemovalDetector.hasMoved(peers) ? List.<Member>of() : own.all()) {
             ProbeResult here = peers.from(member, own.clusterId());
             if (here == null || member.id().equals(self.id())) {
                 continue;

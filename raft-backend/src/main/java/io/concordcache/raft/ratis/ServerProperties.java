@@ -95,7 +95,7 @@ final class ServerProperties {
                 p, millis(ElectionTimeout.limitMillis(operationTimeout) + ElectionTimeout.JITTER_MILLIS));
         RaftServerConfigKeys.setStagingTimeout(p, millis(STAGING_MILLIS));
         // Otherwise Ratis treats requests with the same first index as duplicates, whatever their terms and lengths,
-        // and stops responding if a snapshot comes in between. FollowerLog does this job instead.
+        // and stops responding if a snapshot comes in between. FollowerAckGuard does this job instead.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, false);
     }
 

@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis;
 
-import io.concordcache.raft.ratis.log.LogMemory;
+import io.concordcache.raft.ratis.log.LogMemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +18,11 @@ final class WriteBacklog {
 
     private static final long SMALL_BYTES = 64 << 10;
 
-    private final LogMemory memory;
+    private final LogMemoryBudget memory;
     private int entries;
     private long bytes;
 
-    WriteBacklog(LogMemory memory) {
+    WriteBacklog(LogMemoryBudget memory) {
         this.memory = memory;
     }
 
@@ -34,7 +34,7 @@ final class WriteBacklog {
         }
         entries++;
         bytes += size;
-        memory.add(size * LogMemory.COPIES_IN_FLIGHT);
+        memory.add(size * LogMemoryBudget.COPIES_IN_FLIGHT);
         return null;
     }
 
@@ -42,6 +42,6 @@ final class WriteBacklog {
     synchronized void remove(long size) {
         entries--;
         bytes -= size;
-        memory.add(-size * LogMemory.COPIES_IN_FLIGHT);
+        memory.add(-size * LogMemoryBudget.COPIES_IN_FLIGHT);
     }
 }

@@ -182,7 +182,7 @@ public final class CommandCodec {
     public static Head head(Bytes firstPart) {
         ByteReader in = new ByteReader(ByteBuffer.wrap(firstPart.unwrap()));
         try {
-            CommandTag tag = Tags.read(in, CommandTag.values(), "command");
+            CommandTag tag = EnumCodec.read(in, CommandTag.values(), "command");
             if (tag != CommandTag.WRITE && tag != CommandTag.BATCH) {
                 return new Head(1, tag == CommandTag.PUT_FROM_LOAD ? readSlot(in) : null);
             }
@@ -192,7 +192,7 @@ public final class CommandCodec {
             readCondition(in);
             return new Head(
                     (int) Math.max(1, Math.min(writes, Integer.MAX_VALUE)),
-                    Tags.read(in, MUTATIONS, "mutation") == MutationTag.PUT ? first : null);
+                    EnumCodec.read(in, MUTATIONS, "mutation") == MutationTag.PUT ? first : null);
         } catch (CorruptDataException | IllegalArgumentException e) {
             return new Head(1, null);
         }
@@ -251,56 +251,56 @@ public final class CommandCodec {
 
     static void writeCommand(ByteWriter out, Command command) {
         if (command instanceof Command.Write write) {
-            Tags.write(out, CommandTag.WRITE);
+            EnumCodec.write(out, CommandTag.WRITE);
             out.writeLong(write.cacheId());
             writeKeyed(out, write);
         } else if (command instanceof Command.Batch batch) {
-            Tags.write(out, CommandTag.BATCH);
+            EnumCodec.write(out, CommandTag.BATCH);
             out.writeLong(batch.cacheId());
             out.writeVarLong(batch.writes().size());
             batch.writes().forEach(write -> writeKeyed(out, write));
         } else if (command instanceof Command.Clear clear) {
-            Tags.write(out, CommandTag.CLEAR);
+            EnumCodec.write(out, CommandTag.CLEAR);
             out.writeLong(clear.cacheId());
         } else if (command instanceof Command.CreateCache create) {
-            Tags.write(out, CommandTag.CREATE_CACHE);
+            EnumCodec.write(out, CommandTag.CREATE_CACHE);
             writeDefinition(out, create.definition());
         } else if (command instanceof Command.DestroyCache destroy) {
-            Tags.write(out, CommandTag.DESTROY_CACHE);
+            EnumCodec.write(out, CommandTag.DESTROY_CACHE);
             out.writeLong(destroy.cacheId());
         } else if (command instanceof Command.Tick) {
-            Tags.write(out, CommandTag.TICK);
+            EnumCodec.write(out, CommandTag.TICK);
         } else if (command instanceof Command.LockKey lock) {
-            Tags.write(out, CommandTag.LOCK_KEY);
+            EnumCodec.write(out, CommandTag.LOCK_KEY);
             out.writeLong(lock.cacheId());
             out.writeBytes(lock.key());
             out.writeVarLong(lock.ttlMillis());
         } else if (command instanceof Command.UnlockKey unlock) {
-            Tags.write(out, CommandTag.UNLOCK_KEY);
+            EnumCodec.write(out, CommandTag.UNLOCK_KEY);
             out.writeLong(unlock.cacheId());
             out.writeBytes(unlock.key());
             out.writeLong(unlock.lock());
         } else if (command instanceof Command.Part part) {
-            Tags.write(out, CommandTag.PART);
+            EnumCodec.write(out, CommandTag.PART);
             out.writeLong(part.transfer());
             out.writeVarLong(part.index());
             out.writeVarLong(part.count());
             out.writeBytes(part.content());
         } else if (command instanceof Command.Register) {
-            Tags.write(out, CommandTag.REGISTER);
+            EnumCodec.write(out, CommandTag.REGISTER);
         } else if (command instanceof Command.RenewLease lease) {
-            Tags.write(out, CommandTag.RENEW_LEASE);
+            EnumCodec.write(out, CommandTag.RENEW_LEASE);
             out.writeString(lease.holder());
             out.writeLong(lease.nonce());
             out.writeVarLong(lease.millis());
         } else if (command instanceof Command.SoftLock lock) {
-            Tags.write(out, CommandTag.SOFT_LOCK);
+            EnumCodec.write(out, CommandTag.SOFT_LOCK);
             writeLockId(out, lock.id());
             out.writeVarLong(lock.ttlMillis());
             writeSlots(out, lock.slots());
             writeIds(out, lock.caches());
         } else if (command instanceof Command.SoftUnlock unlock) {
-            Tags.write(out, CommandTag.SOFT_UNLOCK);
+            EnumCodec.write(out, CommandTag.SOFT_UNLOCK);
             writeLockId(out, unlock.id());
             out.writeVarLong(unlock.fills().size());
             unlock.fills().forEach(fill -> {
@@ -309,18 +309,18 @@ public final class CommandCodec {
             });
             writeSlots(out, unlock.marks());
         } else if (command instanceof Command.PutFromLoad put) {
-            Tags.write(out, CommandTag.PUT_FROM_LOAD);
+            EnumCodec.write(out, CommandTag.PUT_FROM_LOAD);
             writeSlot(out, put.slot());
             out.writeLong(put.began());
             out.writeBytes(put.value());
         } else if (command instanceof Command.Invalidate invalidate) {
-            Tags.write(out, CommandTag.INVALIDATE);
+            EnumCodec.write(out, CommandTag.INVALIDATE);
             writeSlot(out, invalidate.slot());
         } else if (command instanceof Command.SetLevel set) {
-            Tags.write(out, CommandTag.SET_LEVEL);
+            EnumCodec.write(out, CommandTag.SET_LEVEL);
             out.writeByte(set.target());
         } else if (command instanceof Command.FenceLoads fence) {
-            Tags.write(out, CommandTag.FENCE_LOADS);
+            EnumCodec.write(out, CommandTag.FENCE_LOADS);
             out.writeLong(fence.cacheId());
             FieldCodec.writeList(out, fence.keys(), ByteWriter::writeBytes);
         } else {
@@ -337,7 +337,7 @@ public final class CommandCodec {
     }
 
     private static Command readTagged(ByteReader in) {
-        return switch (Tags.read(in, CommandTag.values(), "command")) {
+        return switch (EnumCodec.read(in, CommandTag.values(), "command")) {
             case WRITE -> readKeyed(in, in.readLong());
             case BATCH -> readBatch(in);
             case CLEAR -> new Command.Clear(in.readLong());
@@ -437,7 +437,7 @@ public final class CommandCodec {
         out.writeBytes(write.key());
         writeCondition(out, write.when());
         writeMutation(out, write.then());
-        Tags.write(out, write.returning());
+        EnumCodec.write(out, write.returning());
         out.writeVarLong(write.lock());
     }
 
@@ -445,25 +445,25 @@ public final class CommandCodec {
         Bytes key = in.readBytes();
         Condition when = readCondition(in);
         Mutation then = readMutation(in);
-        Command.Returning returning = Tags.read(in, RETURNING, "returning");
+        Command.Returning returning = EnumCodec.read(in, RETURNING, "returning");
         return new Command.Write(cacheId, key, when, then, returning, in.readVarLong());
     }
 
     private static void writeCondition(ByteWriter out, Condition condition) {
         if (condition instanceof Condition.Any) {
-            Tags.write(out, ConditionTag.ANY);
+            EnumCodec.write(out, ConditionTag.ANY);
         } else if (condition instanceof Condition.Absent) {
-            Tags.write(out, ConditionTag.ABSENT);
+            EnumCodec.write(out, ConditionTag.ABSENT);
         } else if (condition instanceof Condition.Present) {
-            Tags.write(out, ConditionTag.PRESENT);
+            EnumCodec.write(out, ConditionTag.PRESENT);
         } else if (condition instanceof Condition.VersionIs is) {
-            Tags.write(out, ConditionTag.VERSION_IS);
+            EnumCodec.write(out, ConditionTag.VERSION_IS);
             out.writeLong(is.version());
         } else if (condition instanceof Condition.AbsentSince since) {
-            Tags.write(out, ConditionTag.ABSENT_SINCE);
+            EnumCodec.write(out, ConditionTag.ABSENT_SINCE);
             out.writeLong(since.stamp());
         } else if (condition instanceof Condition.UnwrittenSince since) {
-            Tags.write(out, ConditionTag.UNWRITTEN_SINCE);
+            EnumCodec.write(out, ConditionTag.UNWRITTEN_SINCE);
             out.writeLong(since.stamp());
         } else {
             throw new IllegalStateException("no codec for condition " + condition.getClass());
@@ -471,7 +471,7 @@ public final class CommandCodec {
     }
 
     private static Condition readCondition(ByteReader in) {
-        return switch (Tags.read(in, CONDITIONS, "condition")) {
+        return switch (EnumCodec.read(in, CONDITIONS, "condition")) {
             case ANY -> Condition.ANY;
             case ABSENT -> Condition.ABSENT;
             case PRESENT -> Condition.PRESENT;
@@ -483,15 +483,15 @@ public final class CommandCodec {
 
     private static void writeMutation(ByteWriter out, Mutation mutation) {
         if (mutation instanceof Mutation.Put put) {
-            Tags.write(out, MutationTag.PUT);
+            EnumCodec.write(out, MutationTag.PUT);
             out.writeBytes(put.value());
             writeExpiry(out, put.expiry());
         } else if (mutation instanceof Mutation.Remove) {
-            Tags.write(out, MutationTag.REMOVE);
+            EnumCodec.write(out, MutationTag.REMOVE);
         } else if (mutation instanceof Mutation.Evict) {
-            Tags.write(out, MutationTag.EVICT);
+            EnumCodec.write(out, MutationTag.EVICT);
         } else if (mutation instanceof Mutation.Touch touch) {
-            Tags.write(out, MutationTag.TOUCH);
+            EnumCodec.write(out, MutationTag.TOUCH);
             writeExpiry(out, touch.expiry());
         } else {
             throw new IllegalStateException("no codec for mutation " + mutation.getClass());
@@ -499,7 +499,7 @@ public final class CommandCodec {
     }
 
     private static Mutation readMutation(ByteReader in) {
-        return switch (Tags.read(in, MUTATIONS, "mutation")) {
+        return switch (EnumCodec.read(in, MUTATIONS, "mutation")) {
             case PUT -> new Mutation.Put(in.readBytes(), readExpiry(in));
             case REMOVE -> Mutation.REMOVE;
             case EVICT -> Mutation.EVICT;

@@ -11,7 +11,7 @@ final class OutcomeCodec {
 
     static void write(ByteWriter out, Outcome outcome) {
         Bytes value = outcome.beforeValue();
-        Tags.write(out, outcome.status());
+        EnumCodec.write(out, outcome.status());
         out.writeVarLong(outcome.beforeVersion());
         out.writeVarLong(outcome.afterVersion());
         out.writeByte(value == null ? 0 : 1);
@@ -21,7 +21,7 @@ final class OutcomeCodec {
     }
 
     static Outcome read(ByteReader in) {
-        Outcome.Status status = Tags.read(in, STATUSES, "status");
+        Outcome.Status status = EnumCodec.read(in, STATUSES, "status");
         long before = in.readVarLong();
         long after = in.readVarLong();
         return new Outcome(status, before, in.readByte() == 0 ? null : in.readBytes(), after);

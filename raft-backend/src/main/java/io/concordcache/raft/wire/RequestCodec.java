@@ -94,89 +94,89 @@ public final class RequestCodec {
         out.writeByte(VERSION);
         out.writeString(cluster);
         if (request instanceof Request.Probe probe) {
-            Tags.write(out, probe.wantsClients() ? RequestTag.PROBE_WITH_CLIENTS : RequestTag.PROBE);
+            EnumCodec.write(out, probe.wantsClients() ? RequestTag.PROBE_WITH_CLIENTS : RequestTag.PROBE);
             writeOptional(out, probe.from(), RequestCodec::writePeerIdentity);
         } else if (request instanceof Request.Position position) {
-            Tags.write(out, RequestTag.POSITION);
+            EnumCodec.write(out, RequestTag.POSITION);
             out.writeString(position.from());
         } else if (request instanceof Request.Append append) {
-            Tags.write(out, append.wantsTerm() ? RequestTag.APPEND_AND_TELL_TERM : RequestTag.APPEND);
+            EnumCodec.write(out, append.wantsTerm() ? RequestTag.APPEND_AND_TELL_TERM : RequestTag.APPEND);
             out.writeString(append.from());
             CommandCodec.writeRequest(out, append.entry());
         } else if (request instanceof Request.Forward forward) {
-            Tags.write(out, RequestTag.FORWARD);
+            EnumCodec.write(out, RequestTag.FORWARD);
             CommandCodec.writeRequest(out, forward.entry());
         } else if (request instanceof Request.Read read) {
-            Tags.write(out, RequestTag.READ);
+            EnumCodec.write(out, RequestTag.READ);
             writeRead(out, read);
         } else if (request instanceof Request.ReadToKeep kept) {
-            Tags.write(out, RequestTag.READ_TO_KEEP);
+            EnumCodec.write(out, RequestTag.READ_TO_KEEP);
             out.writeLong(kept.lease());
             writeRead(out, kept.read());
         } else if (request instanceof Request.Lease lease) {
-            Tags.write(out, RequestTag.LEASE);
+            EnumCodec.write(out, RequestTag.LEASE);
             out.writeString(lease.client());
             out.writeLong(lease.lease());
         } else if (request instanceof Request.Dropped dropped) {
-            Tags.write(out, RequestTag.DROPPED);
+            EnumCodec.write(out, RequestTag.DROPPED);
             out.writeLong(dropped.lease());
             out.writeLong(dropped.number());
             out.writeByte(dropped.served() ? 1 : 0);
         } else if (request instanceof Request.Used used) {
-            Tags.write(out, RequestTag.USED);
+            EnumCodec.write(out, RequestTag.USED);
             writeList(out, List.copyOf(used.keys().entrySet()), (to, cache) -> {
                 to.writeLong(cache.getKey());
                 writeList(to, cache.getValue(), ByteWriter::writeBytes);
             });
         } else if (request instanceof Request.Fence) {
-            Tags.write(out, RequestTag.FENCE);
+            EnumCodec.write(out, RequestTag.FENCE);
         } else if (request instanceof Request.Caches) {
-            Tags.write(out, RequestTag.CACHES);
+            EnumCodec.write(out, RequestTag.CACHES);
         } else if (request instanceof Request.Keys keys) {
-            Tags.write(out, RequestTag.KEYS);
+            EnumCodec.write(out, RequestTag.KEYS);
             out.writeLong(keys.cacheId());
-            Tags.write(out, keys.level());
+            EnumCodec.write(out, keys.level());
             out.writeVarLong(keys.minIndex());
         } else if (request instanceof Request.Subscribe subscribe) {
-            Tags.write(out, RequestTag.SUBSCRIBE);
+            EnumCodec.write(out, RequestTag.SUBSCRIBE);
             out.writeLong(subscribe.cacheId());
         } else if (request instanceof Request.Status status) {
-            Tags.write(out, status.wantsClients() ? RequestTag.STATUS_WITH_CLIENTS : RequestTag.STATUS);
+            EnumCodec.write(out, status.wantsClients() ? RequestTag.STATUS_WITH_CLIENTS : RequestTag.STATUS);
         } else if (request instanceof Request.AddMember add) {
-            Tags.write(out, RequestTag.ADD_MEMBER);
+            EnumCodec.write(out, RequestTag.ADD_MEMBER);
             writeMember(out, add.member());
         } else if (request instanceof Request.RemoveMember remove) {
-            Tags.write(out, RequestTag.REMOVE_MEMBER);
+            EnumCodec.write(out, RequestTag.REMOVE_MEMBER);
             out.writeString(remove.id());
         } else if (request instanceof Request.ReplaceVoter replace) {
-            Tags.write(out, RequestTag.REPLACE_VOTER);
+            EnumCodec.write(out, RequestTag.REPLACE_VOTER);
             out.writeString(replace.id());
         } else if (request instanceof Request.RaiseLevel raise) {
-            Tags.write(out, RequestTag.RAISE_LEVEL);
+            EnumCodec.write(out, RequestTag.RAISE_LEVEL);
             out.writeByte(raise.target());
         } else if (request instanceof Request.Memory) {
-            Tags.write(out, RequestTag.MEMORY);
+            EnumCodec.write(out, RequestTag.MEMORY);
         } else if (request instanceof Request.ServerDefinition definition) {
-            Tags.write(out, RequestTag.SERVER_DEFINITION);
+            EnumCodec.write(out, RequestTag.SERVER_DEFINITION);
             out.writeString(definition.cache());
         } else if (request instanceof Request.Recover) {
-            Tags.write(out, RequestTag.RECOVER);
+            EnumCodec.write(out, RequestTag.RECOVER);
         } else if (request instanceof Request.Transfer transfer) {
-            Tags.write(out, RequestTag.TRANSFER);
+            EnumCodec.write(out, RequestTag.TRANSFER);
             out.writeString(transfer.id());
         } else if (request instanceof Request.Snapshot snapshot) {
-            Tags.write(out, RequestTag.SNAPSHOT);
+            EnumCodec.write(out, RequestTag.SNAPSHOT);
             out.writeString(snapshot.id());
         } else if (request instanceof Request.Backup) {
-            Tags.write(out, RequestTag.BACKUP);
+            EnumCodec.write(out, RequestTag.BACKUP);
         } else if (request instanceof Request.Fetch fetch) {
-            Tags.write(out, RequestTag.FETCH);
+            EnumCodec.write(out, RequestTag.FETCH);
             out.writeVarLong(fetch.from());
             out.writeVarLong(fetch.term());
             out.writeVarLong(fetch.index());
             out.writeVarLong(fetch.offset());
         } else if (request instanceof Request.Token token) {
-            Tags.write(out, RequestTag.TOKEN);
+            EnumCodec.write(out, RequestTag.TOKEN);
             out.writeString(token.text());
         } else {
             throw new IllegalStateException("no codec for request " + request.getClass());
@@ -229,7 +229,7 @@ public final class RequestCodec {
     }
 
     private static Request readRequest(ByteReader in) {
-        return switch (Tags.read(in, RequestTag.values(), "request")) {
+        return switch (EnumCodec.read(in, RequestTag.values(), "request")) {
             case PROBE -> new Request.Probe(readOptional(in, RequestCodec::readPeerIdentity));
             case PROBE_WITH_CLIENTS -> new Request.Probe(readOptional(in, RequestCodec::readPeerIdentity), true);
             case POSITION -> new Request.Position(in.readString());
@@ -247,7 +247,7 @@ public final class RequestCodec {
             case FENCE -> new Request.Fence();
             case CACHES -> new Request.Caches();
             case KEYS ->
-                new Request.Keys(in.readLong(), Tags.read(in, ReadLevel.values(), "read level"), in.readVarLong());
+                new Request.Keys(in.readLong(), EnumCodec.read(in, ReadLevel.values(), "read level"), in.readVarLong());
             case SUBSCRIBE -> new Request.Subscribe(in.readLong());
             case STATUS -> new Request.Status();
             case STATUS_WITH_CLIENTS -> new Request.Status(true);
@@ -268,14 +268,14 @@ public final class RequestCodec {
 
     private static void writeRead(ByteWriter out, Request.Read read) {
         out.writeLong(read.cacheId());
-        Tags.write(out, read.level());
+        EnumCodec.write(out, read.level());
         out.writeVarLong(read.minIndex());
         writeList(out, read.keys(), ByteWriter::writeBytes);
     }
 
     private static Request.Read readRead(ByteReader in) {
         long cacheId = in.readLong();
-        ReadLevel level = Tags.read(in, ReadLevel.values(), "read level");
+        ReadLevel level = EnumCodec.read(in, ReadLevel.values(), "read level");
         long minIndex = in.readVarLong();
         return new Request.Read(cacheId, readList(in, ByteReader::readBytes), level, minIndex);
     }

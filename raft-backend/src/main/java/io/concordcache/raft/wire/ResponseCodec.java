@@ -102,13 +102,13 @@ public final class ResponseCodec {
     public static ByteBuffer encode(Response response) {
         ByteWriter out = new ByteWriter((int) Math.min(MAX_PRESIZE, Math.max(SMALL, sizeBound(response))));
         if (response instanceof Response.Done) {
-            Tags.write(out, ResponseTag.DONE);
+            EnumCodec.write(out, ResponseTag.DONE);
         } else if (response instanceof Response.NotLeader not) {
-            Tags.write(out, ResponseTag.NOT_LEADER);
+            EnumCodec.write(out, ResponseTag.NOT_LEADER);
             writeOptional(out, not.leader(), FieldCodec::writeMember);
         } else if (response instanceof Response.Failed failed) {
-            Tags.write(out, ResponseTag.FAILED);
-            Tags.write(out, failed.kind());
+            EnumCodec.write(out, ResponseTag.FAILED);
+            EnumCodec.write(out, failed.kind());
             out.writeString(failed.reason());
             out.writeString(failed.message());
         } else if (response instanceof Response.ProbeResult here) {
@@ -118,7 +118,7 @@ public final class ResponseCodec {
             }
             boolean hasReplicas = !here.replicas().isEmpty();
             boolean tells = hasReplicas || here.status().clients() != null;
-            Tags.write(
+            EnumCodec.write(
                     out,
                     hasReplicas
                             ? ResponseTag.HERE_WITH_REPLICAS
@@ -128,12 +128,12 @@ public final class ResponseCodec {
                 writeList(out, here.replicas(), FieldCodec::writeMember);
             }
         } else if (response instanceof Response.Position position) {
-            Tags.write(out, ResponseTag.POSITION);
+            EnumCodec.write(out, ResponseTag.POSITION);
             out.writeVarLong(position.lastIndex());
             out.writeVarLong(position.configurationIndex());
         } else if (response instanceof Response.Appended appended) {
-            Tags.write(out, appended.term() == 0 ? ResponseTag.APPENDED : ResponseTag.APPENDED_IN_TERM);
-            Tags.write(out, appended.applied().result());
+            EnumCodec.write(out, appended.term() == 0 ? ResponseTag.APPENDED : ResponseTag.APPENDED_IN_TERM);
+            EnumCodec.write(out, appended.applied().result());
             writeList(out, appended.applied().outcomes(), (to, each) -> writeList(to, each, OutcomeCodec::write));
             out.writeVarLong(appended.index());
             if (appended.term() != 0) {
@@ -147,15 +147,15 @@ public final class ResponseCodec {
             writeList(out, kept.cacheable(), (to, each) -> to.writeByte(each ? 1 : 0));
             writeEntries(out, kept.entries());
         } else if (response instanceof Response.LeaseGrant granted) {
-            Tags.write(out, ResponseTag.GRANTED);
+            EnumCodec.write(out, ResponseTag.GRANTED);
             out.writeLong(granted.lease());
             out.writeVarLong(granted.nanos());
             writeOptional(out, granted.surplus(), ResponseCodec::writeInvalidate);
         } else if (response instanceof Response.Invalidate drop) {
-            Tags.write(out, ResponseTag.DROP);
+            EnumCodec.write(out, ResponseTag.DROP);
             writeInvalidate(out, drop);
         } else if (response instanceof Response.CacheList list) {
-            Tags.write(out, ResponseTag.CACHE_LIST);
+            EnumCodec.write(out, ResponseTag.CACHE_LIST);
             writeList(out, list.caches(), (to, cache) -> {
                 to.writeLong(cache.info().id());
                 CommandCodec.writeDefinition(to, cache.info().definition());
@@ -164,10 +164,10 @@ public final class ResponseCodec {
             out.writeVarLong(list.index());
             out.writeLong(list.nowMillis());
         } else if (response instanceof Response.Keys keys) {
-            Tags.write(out, ResponseTag.KEYS);
+            EnumCodec.write(out, ResponseTag.KEYS);
             writeList(out, keys.keys(), ByteWriter::writeBytes);
         } else if (response instanceof Response.Changes changes) {
-            Tags.write(out, ResponseTag.CHANGES);
+            EnumCodec.write(out, ResponseTag.CHANGES);
             out.writeByte(changes.missed() ? 1 : 0);
             writeList(out, changes.changes(), ResponseCodec::writeChange);
             out.writeVarLong(changes.index());
@@ -176,15 +176,15 @@ public final class ResponseCodec {
             writeMemoryOfMembers(out, status.status().members());
             String id = status.status().id();
             if (status.status().featureLevel() != FeatureLevel.INITIAL) {
-                Tags.write(out, ResponseTag.STATUS_WITH_LEVEL);
+                EnumCodec.write(out, ResponseTag.STATUS_WITH_LEVEL);
                 out.writeByte(status.status().featureLevel());
                 writeOptional(out, id, ByteWriter::writeString);
             } else if (id != null) {
-                Tags.write(out, ResponseTag.STATUS_WITH_ID);
+                EnumCodec.write(out, ResponseTag.STATUS_WITH_ID);
                 out.writeString(id);
             }
             boolean tells = status.status().members().stream().anyMatch(member -> member.clients() != null);
-            Tags.write(out, tells ? ResponseTag.STATUS_WITH_CLIENTS : ResponseTag.STATUS);
+            EnumCodec.write(out, tells ? ResponseTag.STATUS_WITH_CLIENTS : ResponseTag.STATUS);
             out.writeString(status.status().cluster());
             writeOptional(out, status.status().leader(), ByteWriter::writeString);
             out.writeVarLong(status.status().term());
@@ -193,19 +193,19 @@ public final class ResponseCodec {
                     status.status().members(),
                     tells ? ResponseCodec::writeStatusWithClients : ResponseCodec::writeStatus);
         } else if (response instanceof Response.Memory memory) {
-            Tags.write(out, ResponseTag.MEMORY);
+            EnumCodec.write(out, ResponseTag.MEMORY);
             writeMemory(out, memory.use());
             out.writeVarLong(memory.bounds().baseBytes());
             out.writeVarLong(memory.bounds().ceilingBytes());
             out.writeVarLong(memory.bounds().peakBytes());
         } else if (response instanceof Response.ServerDefinition server) {
-            Tags.write(out, ResponseTag.SERVER_DEFINITION);
+            EnumCodec.write(out, ResponseTag.SERVER_DEFINITION);
             CommandCodec.writeDefinition(out, server.definition());
         } else if (response instanceof Response.BackupChunk chunk) {
-            Tags.write(out, ResponseTag.CHUNK);
+            EnumCodec.write(out, ResponseTag.CHUNK);
             out.writeBytes(chunk.bytes());
         } else if (response instanceof Response.SnapshotChunk piece) {
-            Tags.write(out, ResponseTag.PIECE);
+            EnumCodec.write(out, ResponseTag.PIECE);
             out.writeVarLong(piece.term());
             out.writeVarLong(piece.index());
             out.writeVarLong(piece.length());
@@ -230,22 +230,22 @@ public final class ResponseCodec {
     }
 
     private static Response readResponse(ByteReader in) {
-        ResponseTag tag = Tags.read(in, ResponseTag.values(), "response");
+        ResponseTag tag = EnumCodec.read(in, ResponseTag.values(), "response");
         return switch (tag) {
             case DONE -> new Response.Done();
             case NOT_LEADER -> new Response.NotLeader(readOptional(in, FieldCodec::readMember));
             case FAILED ->
                 new Response.Failed(
-                        Tags.read(in, Response.Failed.Kind.values(), "failure"), in.readString(), in.readString());
+                        EnumCodec.read(in, Response.Failed.Kind.values(), "failure"), in.readString(), in.readString());
             case HERE, HERE_WITH_CLIENTS, HERE_WITH_REPLICAS -> readProbeResult(in, tag, null);
             case HERE_WITH_DETAILS -> {
                 Response.Details details = new Response.Details(readClusterId(in), in.readVarLong());
-                yield readProbeResult(in, Tags.read(in, ResponseTag.values(), "response"), details);
+                yield readProbeResult(in, EnumCodec.read(in, ResponseTag.values(), "response"), details);
             }
             case HERE_WITH_LEVEL -> {
                 Response.Details details =
                         new Response.Details(readClusterId(in), in.readVarLong(), in.readByte(), in.readLong());
-                yield readProbeResult(in, Tags.read(in, ResponseTag.values(), "response"), details);
+                yield readProbeResult(in, EnumCodec.read(in, ResponseTag.values(), "response"), details);
             }
             case POSITION -> new Response.Position(in.readVarLong(), in.readVarLong());
             case APPENDED -> new Response.Appended(readApplied(in), in.readVarLong(), 0);
@@ -309,7 +309,7 @@ public final class ResponseCodec {
 
     private static void writeDetails(ByteWriter out, Response.Details details) {
         boolean hasLevel = details.maxLevel() != FeatureLevel.INITIAL || details.loadStamp() != Stamp.ZERO;
-        Tags.write(out, hasLevel ? ResponseTag.HERE_WITH_LEVEL : ResponseTag.HERE_WITH_DETAILS);
+        EnumCodec.write(out, hasLevel ? ResponseTag.HERE_WITH_LEVEL : ResponseTag.HERE_WITH_DETAILS);
         writeClusterId(out, details.clusterId());
         out.writeVarLong(details.lastTerm());
         if (hasLevel) {
@@ -321,9 +321,9 @@ public final class ResponseCodec {
     private static void writeTagAndStamp(
             ByteWriter out, ResponseTag plain, ResponseTag stamped, Response.Entries entries) {
         if (entries.loadStamp() == Stamp.ZERO) {
-            Tags.write(out, plain);
+            EnumCodec.write(out, plain);
         } else {
-            Tags.write(out, stamped);
+            EnumCodec.write(out, stamped);
             out.writeLong(entries.loadStamp());
         }
     }
@@ -370,14 +370,14 @@ public final class ResponseCodec {
     }
 
     private static Applied readApplied(ByteReader in) {
-        Applied.Result result = Tags.read(in, Applied.Result.values(), "result");
+        Applied.Result result = EnumCodec.read(in, Applied.Result.values(), "result");
         return new Applied(result, readList(in, from -> readList(from, OutcomeCodec::read)), List.of());
     }
 
     /** Writes the members' memory use, in member order, as a prefix of the status; omitted if none is known. */
     private static void writeMemoryOfMembers(ByteWriter out, List<MemberStatus> members) {
         if (members.stream().anyMatch(member -> member.memory() != null)) {
-            Tags.write(out, ResponseTag.STATUS_WITH_MEMORY);
+            EnumCodec.write(out, ResponseTag.STATUS_WITH_MEMORY);
             writeList(out, members, (to, member) -> writeOptional(to, member.memory(), ResponseCodec::writeMemory));
         }
     }
@@ -386,7 +386,7 @@ public final class ResponseCodec {
         List<Optional<MemoryUse>> uses =
                 readList(in, from -> Optional.ofNullable(readOptional(from, ResponseCodec::readMemory)));
         ClusterStatus status =
-                readCluster(in, Tags.read(in, ResponseTag.values(), "response")).status();
+                readCluster(in, EnumCodec.read(in, ResponseTag.values(), "response")).status();
         if (uses.size() != status.members().size()) {
             throw new CorruptDataException(
                     "status has " + status.members().size() + " members but memory use for " + uses.size());
@@ -405,7 +405,7 @@ public final class ResponseCodec {
         boolean hasLevel = tag == ResponseTag.STATUS_WITH_LEVEL;
         int level = hasLevel ? in.readByte() : FeatureLevel.INITIAL;
         String id = hasLevel ? readOptional(in, ByteReader::readString) : in.readString();
-        return readCluster(in, Tags.read(in, ResponseTag.values(), "response"), id, level);
+        return readCluster(in, EnumCodec.read(in, ResponseTag.values(), "response"), id, level);
     }
 
     private static Response.Status readCluster(ByteReader in, ResponseTag tag, @Nullable String id, int level) {
@@ -463,7 +463,7 @@ public final class ResponseCodec {
 
     private static void writeStatus(ByteWriter out, MemberStatus status, Role role) {
         writeMember(out, status.member());
-        Tags.write(out, role);
+        EnumCodec.write(out, role);
         out.writeVarLong(status.term());
         out.writeVarLong(status.lastIndex());
         out.writeVarLong(status.appliedIndex());
@@ -485,7 +485,7 @@ public final class ResponseCodec {
     private static MemberStatus readAnyStatus(ByteReader in) {
         return new MemberStatus(
                 readMember(in),
-                Tags.read(in, Role.values(), "role"),
+                EnumCodec.read(in, Role.values(), "role"),
                 in.readVarLong(),
                 in.readVarLong(),
                 in.readVarLong(),
@@ -524,7 +524,7 @@ public final class ResponseCodec {
     }
 
     private static void writeChange(ByteWriter out, Change change) {
-        Tags.write(out, change.kind());
+        EnumCodec.write(out, change.kind());
         out.writeLong(change.cacheId());
         out.writeBytes(change.key());
         writeOptional(out, change.before(), ResponseCodec::writeEntry);
@@ -534,7 +534,7 @@ public final class ResponseCodec {
 
     private static Change readChange(ByteReader in) {
         return new Change(
-                Tags.read(in, Change.Kind.values(), "change"),
+                EnumCodec.read(in, Change.Kind.values(), "change"),
                 in.readLong(),
                 in.readBytes(),
                 readOptional(in, ResponseCodec::readEntry),

@@ -410,7 +410,7 @@ public final class SnapshotCodec {
         }
 
         private void begin(Tag tag) {
-            Tags.write(content, tag);
+            EnumCodec.write(content, tag);
         }
 
         private void writeClient(ClientId client) {
@@ -463,7 +463,7 @@ public final class SnapshotCodec {
 
         /** Reads one record, and returns whether more follow. */
         private <X extends Exception> boolean readRecord(ByteReader record, StateView.Visitor<X> into) throws X {
-            switch (Tags.read(record, Tag.values(), "snapshot record")) {
+            switch (EnumCodec.read(record, Tag.values(), "snapshot record")) {
                 case SESSION -> into.session(readClient(record), record.readVarLong(), record.readVarLong());
                 case OUTCOMES -> into.outcomes(readClient(record), record.readVarLong(), readOutcomes(record));
                 case CACHE -> into.cache(new CacheInfo(record.readLong(), CommandCodec.readDefinition(record)));

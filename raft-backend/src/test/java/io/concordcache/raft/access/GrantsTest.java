@@ -158,7 +158,7 @@ class GrantsTest {
     }
 
     @Test
-    void rolesAreThoseOfAllGrantsThatFitTheName() {
+    void combinesTheRolesOfAllMatchingGrants() {
         Grants grants = grants("certificate a read orders-*", "certificate a admin *", "certificate a write users");
         assertThat(grants.roles(certified("A"), "orders-eu")).containsExactly(Role.READ, Role.ADMIN);
         assertThat(grants.roles(certified("a"), "users")).containsExactly(Role.WRITE, Role.ADMIN);

@@ -149,7 +149,7 @@ class NeedsTest {
     }
 
     @Test
-    void eachCommandNeedsWhatItShould() {
+    void eachCommandRequiresTheExpectedPermissions() {
         commands()
                 .forEach((command, expected) ->
                         assertThat(needs(command::needs)).as(command.toString()).isEqualTo(expected));
@@ -157,7 +157,7 @@ class NeedsTest {
     }
 
     @Test
-    void eachRequestNeedsWhatItShould() {
+    void eachRequestRequiresTheExpectedPermissions() {
         requests()
                 .forEach((request, expected) ->
                         assertThat(needs(request::needs)).as(request.toString()).isEqualTo(expected));

@@ -18,7 +18,7 @@ class RateLimitedLoggerTest {
     }
 
     @Test
-    void oneLineInTenSecondsAndTheOthersAreCounted() {
+    void logsOneLinePerTenSecondsAndCountsTheRest() {
         try (LogLines lines = new LogLines("seldom")) {
             for (int i = 0; i < 5; i++) {
                 log.warn("{} from {}", "junk", i);

@@ -179,7 +179,7 @@ class NearCacheReaderIT {
     }
 
     @Test
-    void noReadIsOlderThanItsBoundOrGoesBack() throws Exception {
+    void readsAreMonotonicAndWithinTheStalenessBound() throws Exception {
         long cache = TextCache.create(cluster.follower());
         AtomicReferenceArray<List<Acknowledged>> acknowledged = new AtomicReferenceArray<>(KEYS);
         for (int key = 0; key < KEYS; key++) {

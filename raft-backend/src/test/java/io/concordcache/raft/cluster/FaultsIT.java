@@ -323,7 +323,7 @@ class FaultsIT extends FaultsFixture {
 
     @Test
     @Tag("long")
-    void aMemberWithoutItsDirectoryComesBackUnderLoad() throws Exception {
+    void aMemberWithoutItsDirectoryRejoinsUnderLoad() throws Exception {
         String lost = cluster.others(cluster.leader()).get(0);
         String stays = cluster.others(lost).get(0);
         Load load = new Load(stays);
@@ -350,7 +350,7 @@ class FaultsIT extends FaultsFixture {
 
     @Test
     @Tag("long")
-    void aMemberWhoseDiskIsFullComesBackWhenThereIsSpace() throws Exception {
+    void aMemberWithAFullDiskRecoversWhenSpaceIsFreed() throws Exception {
         String full = cluster.leader();
         String other = cluster.others(full).get(0);
         Load load = new Load(other);

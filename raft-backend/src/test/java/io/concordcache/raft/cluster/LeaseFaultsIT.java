@@ -184,7 +184,7 @@ class LeaseFaultsIT extends FaultsFixture {
 
     /** Takes the best of three attempts, since a busy machine also delays writes. */
     @Test
-    void aMemberThatIsGoneDelaysWritesNoLongerThanItsLease() throws Exception {
+    void anUnreachableMemberDelaysWritesNoLongerThanItsLease() throws Exception {
         Duration bound = Duration.ofMillis(1500);
         Duration shortest = PATIENCE;
         for (int i = 1; i <= 3 && shortest.compareTo(bound) >= 0; i++) {

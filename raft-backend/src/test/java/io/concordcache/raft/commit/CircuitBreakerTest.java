@@ -90,7 +90,7 @@ class CircuitBreakerTest {
     }
 
     @Test
-    void aPauseOfThisProcessIsNoOutage() {
+    void aProcessPauseIsNotAnOutage() {
         hasQuorum = at -> {
             if (at == 1_000) {
                 millis += 60_000;

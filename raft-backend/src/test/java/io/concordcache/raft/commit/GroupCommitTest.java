@@ -146,7 +146,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void aWriteFollowsOneInFlightAndOneOfItsOwnEntry() {
+    void aChainedWriteFollowsOneInFlightOrInTheSameEntry() {
         GroupCommit commit = commit(LONG);
         Succession succession = new Succession();
         var unused = commit.submit(put(1, Condition.ABSENT), 1, succession);
@@ -194,7 +194,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void aWriteDoesNotTakeThePlaceOfOneThatWasNeverSent() {
+    void aChainedWriteFailsIfItsPredecessorWasNeverSent() {
         GroupCommit commit = commit(LONG);
         Succession succession = new Succession();
         var unused = commit.submit(put(1, Condition.ABSENT), 1, succession);
@@ -388,7 +388,7 @@ class GroupCommitTest {
 
     /** A registration without a response does not block callers forever, and is not retried once nobody waits. */
     @Test
-    void anUnansweredRegistrationIsGivenUp() throws Exception {
+    void anUnansweredRegistrationIsAbandoned() throws Exception {
         log.holdsRegistrations = true;
         GroupCommit commit = commit(Duration.ofMillis(100));
         assertThat(failure(commit.submit(TICK, 1))).isInstanceOf(StoreUnavailableException.class);

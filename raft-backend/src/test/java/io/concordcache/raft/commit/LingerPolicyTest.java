@@ -70,7 +70,7 @@ class LingerPolicyTest {
     }
 
     @Test
-    void afterASlowRoundNobodyWaitsLong() {
+    void lingeringStaysShortAfterASlowRound() {
         learn();
         answer(1, 1_000 * ROUND);
         assertThat(linger.shouldWait(now)).isTrue();

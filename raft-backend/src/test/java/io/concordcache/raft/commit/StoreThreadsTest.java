@@ -29,7 +29,7 @@ class StoreThreadsTest {
     }
 
     @Test
-    void aThreadReportsToTheOwnerOfItsFactoryWhoeverStartsIt() throws Exception {
+    void aThreadReportsToItsFactorysOwnerRegardlessOfItsStarter() throws Exception {
         ThreadFactory workers = StoreThreads.ownedBy(own, () -> StoreThreads.daemon("worker"));
 
         StoreThreads.ownedBy(

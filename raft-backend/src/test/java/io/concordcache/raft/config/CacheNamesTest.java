@@ -50,7 +50,7 @@ class CacheNamesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\0", "a\r", "\t", "a\u001Bb", "\u007F", "\u0085", "\u2028", "\uD83D", "\uDE00x"})
-    void refusesControlCharactersAndTheLike(String name) {
+    void rejectsControlAndSimilarCharacters(String name) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> CacheNames.check(name))
                 .withMessageContaining("\\");

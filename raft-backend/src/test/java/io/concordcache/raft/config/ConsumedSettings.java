@@ -27,7 +27,7 @@ public final class ConsumedSettings {
     }
 
     /**
-     * The values that an application reads in {@code NodeRegistry}, {@code OpenCache}, {@code Marshalling} and the cache
+     * The values that an application reads in {@code NodeRegistry}, {@code CacheComponents}, {@code MarshallerSelector} and the cache
      * manager.
      */
     public static ConsumedSettings of(ConcordSettings settings) {

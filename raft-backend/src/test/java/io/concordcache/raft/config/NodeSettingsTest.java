@@ -35,7 +35,7 @@ class NodeSettingsTest extends LoaderFixture {
     }
 
     @Test
-    void theOnlyMemberOfThisMachineIsThisOne() {
+    void selectsTheOnlyLocalMemberAsSelf() {
         MemberSettings node = (MemberSettings)
                 load("concord:local?members=192.0.2.1:7800,127.0.0.1:7800,192.0.2.3:7800&durability=disk&directory=/d")
                         .node();
@@ -43,7 +43,7 @@ class NodeSettingsTest extends LoaderFixture {
     }
 
     @Test
-    void serversMakeAClient() {
+    void theServersSettingSelectsClientMode() {
         assertThat(load("concord://a:7800,b:7801?cluster.name=x&operation-timeout=2s")
                         .node())
                 .isEqualTo(new ClientSettings(

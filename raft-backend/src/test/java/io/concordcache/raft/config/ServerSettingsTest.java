@@ -39,7 +39,7 @@ class ServerSettingsTest {
     }
 
     private ClientSettings client(String... yaml) throws IOException {
-        return CommandSettings.load(new SettingsLoader(environment, Map.of()), file(yaml), options);
+        return CliSettings.load(new SettingsLoader(environment, Map.of()), file(yaml), options);
     }
 
     private String file(String... yaml) throws IOException {
@@ -144,7 +144,7 @@ class ServerSettingsTest {
     }
 
     @Test
-    void typingErrorsAndSettingsOfClientsAreRefused() {
+    void rejectsTyposAndClientSettings() {
         assertThatThrownBy(() -> server("snapshot.entrys: 5"))
                 .hasMessageContaining("concord.yaml:1); did you mean 'snapshot.entries'?");
         assertThatThrownBy(() -> server("servers: a:7800")).hasMessageContaining("servers is for clients, but this is");

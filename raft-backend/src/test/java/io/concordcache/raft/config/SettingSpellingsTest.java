@@ -119,7 +119,7 @@ class SettingSpellingsTest extends LoaderFixture {
                         .member()
                         .directory())
                 .isEqualTo(directory.resolve("c"));
-        assertThat(CommandSettings.load(sources, null, Map.of("tls.enabled", "true", "tls.trust", path))
+        assertThat(CliSettings.load(sources, null, Map.of("tls.enabled", "true", "tls.trust", path))
                         .tls()
                         .trust())
                 .isEqualTo(directory.resolve("c"));
@@ -165,7 +165,7 @@ class SettingSpellingsTest extends LoaderFixture {
                 "CONCORD_SERVICE_HOST", "10.0.0.1",
                 "CONCORD_HOME", "/opt/concord",
                 "CONCORD_HIBERNATE_ENABLED", "false"));
-        CommandSettings.load(new SettingsLoader(environment, system), null, Map.of());
+        CliSettings.load(new SettingsLoader(environment, system), null, Map.of());
         assertThat(log.all()).singleElement().asString().contains("CONCORD_SERVER ", "'CONCORD_SERVERS'");
     }
 }

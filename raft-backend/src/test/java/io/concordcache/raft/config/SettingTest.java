@@ -15,7 +15,7 @@ class SettingTest {
     private static final Origin HERE = Origin.file("concord.yaml", 7);
 
     @Test
-    void anErrorSaysKeyValuePlaceRangeAndForms() {
+    void anErrorReportsKeyValueOriginRangeAndSyntax() {
         RawValue raw = new RawValue("operation-timeout", "5 parsecs", HERE);
         assertThatThrownBy(() -> SettingTable.OPERATION_TIMEOUT.parse(raw))
                 .isInstanceOf(ConfigurationException.class)
@@ -25,7 +25,7 @@ class SettingTest {
 
     @Test
     void aSecretIsNeverShown() {
-        Setting<Long> pin = Setting.of("pin", ValueType.count("number", 1, 10), 1L, "A number.")
+        Setting<Long> pin = Setting.of("pin", SettingType.count("number", 1, 10), 1L, "A number.")
                 .asSecret();
         assertThat(pin.shown(new RawValue("pin", "7", HERE))).doesNotContain("7");
         assertThatThrownBy(() -> pin.parse(new RawValue("pin", "hunter2", HERE)))

@@ -310,7 +310,7 @@ class SettingsLoaderTest extends LoaderFixture {
                   orders.eu: {max-entries: 5, time-to-live: none, statistics: false}
                 """));
         assertThat(settings.caches())
-                .extracting(CacheLayer::pattern)
+                .extracting(CacheSettingsLayer::pattern)
                 .containsExactly("orders.eu", "*.archive", "orders.*", "*", "default");
         assertThat(settings.cacheSettings("orders.eu"))
                 .isEqualTo(new CacheSettings(
@@ -357,7 +357,7 @@ class SettingsLoaderTest extends LoaderFixture {
     }
 
     @Test
-    void patternsMatchLiterallyButForTheStar() {
+    void patternsMatchLiterallyExceptForTheWildcard() {
         assertMatches("a*b*c", true, "abc", "aXbYc", "abbcbc");
         assertMatches("a*b*c", false, "ab", "abcd", "xabc", "");
         assertMatches("m(java.lang.String,*)", true, "m(java.lang.String,int)");
@@ -367,8 +367,8 @@ class SettingsLoaderTest extends LoaderFixture {
     }
 
     private static void assertMatches(String pattern, boolean expected, String... names) {
-        CacheLayer layer =
-                new CacheLayer(pattern, null, null, null, null, null, null, null, null, null, null, null, null, null);
+        CacheSettingsLayer layer =
+                new CacheSettingsLayer(pattern, null, null, null, null, null, null, null, null, null, null, null, null, null);
         assertThat(names).allMatch(name -> layer.matches(name) == expected);
     }
 

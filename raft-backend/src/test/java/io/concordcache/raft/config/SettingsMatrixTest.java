@@ -55,7 +55,7 @@ class SettingsMatrixTest {
         List<Cell> applications = matrix.applicationCells();
         List<Cell> servers = matrix.serverCells();
         Set<String> options =
-                ServerSettings.options().stream().map(CommandOption::key).collect(Collectors.toSet());
+                ServerSettings.options().stream().map(CliOption::key).collect(Collectors.toSet());
         return Stream.of(
                 column("URI", applications, cell -> application(LOCAL + query(cell), NONE, NONE, cell.others())),
                 column(
@@ -91,7 +91,7 @@ class SettingsMatrixTest {
             assertThatThrownBy(() -> application(LOCAL, variables, NONE, NONE)).hasMessageContaining(mistyped);
             assertThatThrownBy(() -> server(variables, NONE, NONE)).hasMessageContaining(mistyped);
             log.all().clear();
-            CommandSettings.load(new SettingsLoader(variables, NONE), null, NONE);
+            CliSettings.load(new SettingsLoader(variables, NONE), null, NONE);
             assertThat(log.all()).singleElement().asString().contains(mistyped);
         }
     }

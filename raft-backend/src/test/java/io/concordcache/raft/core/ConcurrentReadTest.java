@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ConcurrentReadTest {
     /** A reader that pauses between reading the entry and the clock must not see a refreshed entry as expired. */
     @Test
-    void anEntryThatIsAlwaysThereIsAlwaysRead() throws Exception {
+    void aPermanentEntryIsNeverMissed() throws Exception {
         SingleClientDriver client = new SingleClientDriver();
         long cache = client.create(CacheDefinition.named("c"));
         client.put(cache, "k", "v", 2);

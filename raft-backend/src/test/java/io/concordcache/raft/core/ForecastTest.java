@@ -72,7 +72,7 @@ class ForecastTest {
     }
 
     @Test
-    void whenOneFailsThoseAfterItFail() {
+    void aFailedWriteFailsItsSuccessors() {
         assertThat(held(write(put(KEY, Condition.PRESENT, 1), put(KEY, before(1), 2), put(KEY, before(1), 3))))
                 .containsExactly(false, false, false);
         assertThat(held(write(put(KEY, Condition.ANY, 1), put(OTHER_KEY, Condition.ANY, 1), put(KEY, before(1), 2))))

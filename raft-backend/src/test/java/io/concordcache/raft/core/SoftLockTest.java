@@ -45,7 +45,7 @@ class SoftLockTest {
     }
 
     @Test
-    void hidesTheValueUntilTheNewOneIsThere() {
+    void hidesTheValueUntilTheNewOneIsStored() {
         assertThat(load(now(), "old").held()).isTrue();
         assertThat(value()).isEqualTo("old");
         assertThat(lock(ONE, slot).held()).isTrue();

@@ -234,7 +234,7 @@ class EvictionPlannerTest {
 
     /** Within a point of Caffeine whichever member reads, and far from it if reads were not reported to the leader. */
     @Test
-    void theHitRatioIsThatOfCaffeine() {
+    void theHitRatioMatchesCaffeine() {
         int[] requests = ZipfWorkload.zipf(10_000, 100_000);
         EvictionPlanner second = new EvictionPlanner(() -> {}, (definition, bound, entries) -> {});
         EvictionPlanner third = new EvictionPlanner(() -> {}, (definition, bound, entries) -> {});
@@ -248,7 +248,7 @@ class EvictionPlannerTest {
     }
 
     @Test
-    void readsAreTakenOnceAndOnlyOfCachesWithBounds() {
+    void readsAreDrainedOnceAndOnlyForBoundedCaches() {
         long bounded = create("bounded", 50, CacheDefinition.UNBOUNDED);
         long unbounded = create("unbounded", CacheDefinition.UNBOUNDED, CacheDefinition.UNBOUNDED);
         evictions.recordRead(bounded, key(1), machine::state);
@@ -262,7 +262,7 @@ class EvictionPlannerTest {
 
     /** When the byte limit is reached later, the hot entries stay. */
     @Test
-    void largeEntriesDriveOutTheLeastUsefulOnes() {
+    void largeEntriesEvictTheLeastUsefulOnes() {
         long cache = create("c", 1000, 100_000);
         fill(cache, 500, 10);
         for (int round = 0; round < 5; round++) {
@@ -299,7 +299,7 @@ class EvictionPlannerTest {
     }
 
     @Test
-    void theBudgetTakesFromTheCacheThatWasUsedLongestAgoAndNeverFromAnUnboundedOne() {
+    void theBudgetEvictsFromTheLeastRecentlyUsedBoundedCache() {
         long unbounded = create("unbounded", CacheDefinition.UNBOUNDED, CacheDefinition.UNBOUNDED);
         long large = create("large", 10_000, CacheDefinition.UNBOUNDED);
         long idle = create("idle", CacheDefinition.UNBOUNDED, 1 << 30);

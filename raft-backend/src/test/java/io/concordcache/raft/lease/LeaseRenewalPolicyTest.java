@@ -30,7 +30,7 @@ class LeaseRenewalPolicyTest {
     }
 
     @Test
-    void isWantedForOneLeasePeriodAfterARead() {
+    void requestsALeaseForOneLeasePeriodAfterARead() {
         assertThat(renewals.isWanted(0)).isFalse();
         renewals.recordRead(5);
         assertThat(renewals.isWanted(5 + LEASE - 1)).isTrue();

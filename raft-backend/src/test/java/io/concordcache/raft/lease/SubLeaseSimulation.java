@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extends the {@link LeaseSimulation} with {@link SubLeases} on the members, and clients with {@link LeasedCopies}.
+ * Extends the {@link LeaseSimulation} with {@link SubLeases} on the members, and clients with {@link LeasedNearCache}.
  * Clients pause between any two steps, are partitioned, restart and switch members; their messages are delayed, lost
  * and reordered. A quarter of the seeds simulate a single node. Entries expire by a replicated clock driven by leaders
  * with skewed clocks, and some commands write all keys.
@@ -124,15 +124,15 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     /** Returns the near-cache entry that serves a read started at this time, or null. */
-    LeasedCopies.@Nullable CachedRead<Integer> copy(Client client, int key, long began) {
+    LeasedNearCache.@Nullable CachedRead<Integer> copy(Client client, int key, long began) {
         return client.cache.get(KEY[key], began);
     }
 
-    void granted(Client client, LeasedCopies.LeaseRequest ask, SubLeases.Granted granted) {
+    void granted(Client client, LeasedNearCache.LeaseRequest ask, SubLeases.Granted granted) {
         client.copies.granted(ask, granted.lease(), granted.nanos(), client.clock());
     }
 
-    void loaded(Client client, int key, LeasedCopies.Load load, int found) {
+    void loaded(Client client, int key, LeasedNearCache.Load load, int found) {
         client.cache.loaded(load, found);
     }
 
@@ -218,7 +218,7 @@ class SubLeaseSimulation extends LeaseSimulation {
 
         // Client reads
 
-        private void grant(Client client, LeasedCopies.LeaseRequest ask) {
+        private void grant(Client client, LeasedNearCache.LeaseRequest ask) {
             SubLeases.Granted granted = subLeases.renew(client.name(), ask.lease(), member.clock());
             hasGranted |= granted.lease() != SubLeases.NONE;
             client.hears(this, () -> SubLeaseSimulation.this.granted(client, ask, granted));
@@ -417,8 +417,8 @@ class SubLeaseSimulation extends LeaseSimulation {
         private final double rate = 1 + (chance.nextDouble() * 2 - 1) * ReadLeases.RATE_BOUND;
         private final long offset = chance.nextLong() >> 2;
         final PausingMap map = new PausingMap(this);
-        LeasedCopies copies = new LeasedCopies(PATIENCE);
-        LeasedCopies.CacheView<Integer> cache = copies.open(CACHE, map);
+        LeasedNearCache copies = new LeasedNearCache(PATIENCE);
+        LeasedNearCache.CacheView<Integer> cache = copies.open(CACHE, map);
         Server server;
         private int connection;
         private int life;
@@ -503,7 +503,7 @@ class SubLeaseSimulation extends LeaseSimulation {
             life++;
             connection++;
             map.clear();
-            copies = new LeasedCopies(PATIENCE);
+            copies = new LeasedNearCache(PATIENCE);
             cache = copies.open(CACHE, map);
             read(this);
         }
@@ -511,7 +511,7 @@ class SubLeaseSimulation extends LeaseSimulation {
 
     /** A map whose readers sometimes pause just before a lookup. */
     @SuppressWarnings("serial") // never serialized
-    final class PausingMap extends ConcurrentHashMap<Bytes, LeasedCopies.CachedRead<Integer>> {
+    final class PausingMap extends ConcurrentHashMap<Bytes, LeasedNearCache.CachedRead<Integer>> {
         private final Client client;
 
         PausingMap(Client client) {
@@ -519,7 +519,7 @@ class SubLeaseSimulation extends LeaseSimulation {
         }
 
         @Override
-        public LeasedCopies.@Nullable CachedRead<Integer> get(Object key) {
+        public LeasedNearCache.@Nullable CachedRead<Integer> get(Object key) {
             rest(client);
             return super.get(key);
         }
@@ -543,12 +543,12 @@ class SubLeaseSimulation extends LeaseSimulation {
         PendingRead asked = asked(key);
         long began = client.clock();
         Runnable look = () -> {
-            LeasedCopies.LeaseRequest ask = client.copies.nextLeaseRequest(client.clock());
+            LeasedNearCache.LeaseRequest ask = client.copies.nextLeaseRequest(client.clock());
             if (ask != null) {
                 Server server = client.server;
                 client.tells(server, () -> server.grant(client, ask));
             }
-            LeasedCopies.CachedRead<Integer> copy = copy(client, key, began);
+            LeasedNearCache.CachedRead<Integer> copy = copy(client, key, began);
             Integer value = copy == null ? null : copy.entry();
             if (value != null) {
                 copyReads++;
@@ -566,7 +566,7 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     private void load(Client client, int key, PendingRead asked) {
-        LeasedCopies.Load load = client.cache.begin(KEY[key]);
+        LeasedNearCache.Load load = client.cache.begin(KEY[key]);
         Server server = client.server;
         client.tells(
                 server,

@@ -204,7 +204,7 @@ class SubLeaseSimulationTest {
     void anEntryThatOutlivesTheLeaseIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
-            LeasedCopies.@Nullable CachedRead<Integer> copy(Client client, int key, long began) {
+            LeasedNearCache.@Nullable CachedRead<Integer> copy(Client client, int key, long began) {
                 return client.map.get(KEY[key]);
             }
         });
@@ -214,7 +214,7 @@ class SubLeaseSimulationTest {
     void entriesKeptUnderANewLeaseAreCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
-            void granted(Client client, LeasedCopies.LeaseRequest ask, SubLeases.Granted granted) {
+            void granted(Client client, LeasedNearCache.LeaseRequest ask, SubLeases.Granted granted) {
                 long number = ask.lease() == SubLeases.NONE ? granted.lease() : ask.lease();
                 client.copies.granted(ask, number, granted.nanos(), client.clock());
             }
@@ -225,7 +225,7 @@ class SubLeaseSimulationTest {
     void aLeaseTimedFromItsResponseIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
-            void granted(Client client, LeasedCopies.LeaseRequest ask, SubLeases.Granted granted) {
+            void granted(Client client, LeasedNearCache.LeaseRequest ask, SubLeases.Granted granted) {
                 long late = client.clock() - ask.since();
                 client.copies.granted(ask, granted.lease(), granted.nanos() + late, client.clock());
             }
@@ -236,8 +236,8 @@ class SubLeaseSimulationTest {
     void aLoadThatIgnoresAConcurrentInvalidationIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
-            void loaded(Client client, int key, LeasedCopies.Load load, int found) {
-                LeasedCopies.Load now = client.cache.begin(KEY[key]);
+            void loaded(Client client, int key, LeasedNearCache.Load load, int found) {
+                LeasedNearCache.Load now = client.cache.begin(KEY[key]);
                 if (now != null && now.lease() == load.lease()) {
                     super.loaded(client, key, now, found);
                 }

@@ -97,7 +97,7 @@ class SubLeasesTest {
     }
 
     @Test
-    void aWriteToAKeyThatNobodyHoldsAllocatesNothing() {
+    void aWriteToAKeyWithoutHoldersAllocatesNothing() {
         keeps(open("one", 0), 1, 0);
         List<Command> write = write(2);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -27,7 +27,7 @@ class LocalStoreTest extends CacheStoreContract {
     }
 
     @Test
-    void goesOnAfterAnIdleDay() {
+    void acceptsCommandsAfterAnIdleDay() {
         AtomicLong clock = new AtomicLong(1_000);
         try (LocalStore store = new LocalStore(clock::get)) {
             store.execute(new Command.Tick());

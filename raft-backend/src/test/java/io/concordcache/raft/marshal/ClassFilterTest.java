@@ -250,7 +250,7 @@ class ClassFilterTest {
     }
 
     @Test
-    void refusalSaysWhatToSet() {
+    void rejectionNamesTheSetting() {
         assertThatThrownBy(() -> marshaller().marshal(new Holder(1)))
                 .isInstanceOf(MarshalException.class)
                 .hasMessage("class io.concordcache.raft.marshal.Samples$Holder is not allowed in cache keys and values;"

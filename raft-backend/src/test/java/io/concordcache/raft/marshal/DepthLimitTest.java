@@ -56,7 +56,7 @@ class DepthLimitTest {
     }
 
     @Test
-    void aLimitThatTheStackCannotHoldSaysSo() throws Exception {
+    void reportsALimitTooDeepForTheStack() throws Exception {
         onStackOf(
                 256,
                 () -> assertThatThrownBy(() -> marshaller(100_000).marshal(chain(50_000)))

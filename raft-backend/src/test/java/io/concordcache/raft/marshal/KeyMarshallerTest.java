@@ -411,7 +411,7 @@ class KeyMarshallerTest {
     }
 
     @Test
-    void warnsOnceOfAClassWhoseEqualsComparesSomethingElse() {
+    void warnsOnceIfEqualsDoesNotMatchTheSerializedState() {
         assertThat(warnings(() -> {
                     KEYS.marshal(new Identity());
                     KEYS.marshal(new Identity());

@@ -108,7 +108,7 @@ class RejectedClassesTest {
     }
 
     @Test
-    void enumsAndRecordsAreNoWayAroundTheFilter() {
+    void enumsAndRecordsDoNotBypassTheFilter() {
         StandardMarshaller permissive = marshaller(Colour.class, Point.class);
         for (Object value : List.of(Colour.RED, Colour.GREEN, new Point(1, 2))) {
             byte[] bytes = permissive.marshal(value);

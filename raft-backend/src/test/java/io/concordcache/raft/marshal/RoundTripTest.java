@@ -189,7 +189,7 @@ class RoundTripTest {
     }
 
     @Test
-    void enumsAlsoWithABodyOfTheirOwn() {
+    void enumsIncludingConstantsWithBodies() {
         for (Colour each : Colour.values()) {
             assertThat(roundTrip(marshaller, each)).isSameAs(each);
         }

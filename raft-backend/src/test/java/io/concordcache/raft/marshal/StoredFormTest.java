@@ -102,7 +102,7 @@ class StoredFormTest {
     }
 
     @Test
-    void valuesOfAMapComeBackInTheirOrder() {
+    void mapValuesKeepTheirOrder() {
         Collection<Integer> values = new LinkedHashMap<>(new TreeMap<>(Map.of("a", 1, "b", 2))).values();
         assertThat(roundTrip(marshaller, values)).containsExactly(1, 2);
     }
@@ -115,7 +115,7 @@ class StoredFormTest {
     }
 
     @Test
-    void fieldsHoldThemToo() {
+    void nonSerializableJdkTypesRoundTripInFields() {
         Holder read = roundTrip(marshaller(Holder.class), new Holder());
         assertThat(read.name).hasValue("a");
         assertThat(read.path).isEqualTo(Path.of("a"));
@@ -178,7 +178,7 @@ class StoredFormTest {
     }
 
     @Test
-    void urlsInTheFormOfTheJdkAreRefused() throws MalformedURLException {
+    void jdkSerializedUrlsAreRejected() throws MalformedURLException {
         byte[] bytes = crafted(new URL("counting://here/"));
         assertThatThrownBy(() -> marshaller.unmarshal(bytes))
                 .isInstanceOf(MarshalException.class)

@@ -60,7 +60,7 @@ class IncarnationsIT {
 
     /** One after the other, so that in the end every member has the original data only through replication. */
     @Test
-    void eachMemberComesBackWithAnEmptyDirectory() throws Exception {
+    void eachMemberRejoinsWithAnEmptyDirectory() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             fill(cluster.follower(), 50);
             for (Member member : cluster.members()) {

@@ -75,7 +75,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    void aRestartBringsEverythingBack() {
+    void aRestartRestoresAllData() {
         long version;
         try (MemberStore store = MemberStore.start(disk())) {
             long cacheId = create(store);
@@ -140,7 +140,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    void memoryKeepsNothingAndLeavesNothing() {
+    void memoryDurabilityKeepsNoDataAndLeavesNoFiles() {
         MemberStore store = MemberStore.start(MemberSettings.memory());
         Path path = store.components().directory.path();
         fill(store, 10);
@@ -371,7 +371,7 @@ class MemberStoreIT extends FilesFixture {
 
     @Test
     @DisplayName("Row 44: a single node whose port is in use")
-    void anAddressThatIsTakenIsRefusedAndTheJvmLivesOn() throws IOException {
+    void anAddressInUseFailsTheStartWithoutExitingTheJvm() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             MemberSettings listening = RecordCopier.with(
                     MemberSettings.memory(),
@@ -384,7 +384,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    void theUsersHandlerForUncaughtExceptionsStays() {
+    void keepsTheUsersUncaughtExceptionHandler() {
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         MemberStore.start(MemberSettings.memory()).close();
         assertThat(Thread.getDefaultUncaughtExceptionHandler()).isSameAs(before);

@@ -171,7 +171,7 @@ class MemoryBudgetIT {
 
     @Test
     @Tag("slow")
-    void theSmallestMemberDecidesForMembersAndClientsAlsoWhileItIsDown() throws Exception {
+    void theSmallestMembersLimitAppliesEvenWhileItIsDown() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(
                         3,
                         settings ->
@@ -308,7 +308,7 @@ class MemoryBudgetIT {
     }
 
     @Test
-    void theKeysThatRegionsRememberDoNotFillTheStore() {
+    void regionWriteHistoryDoesNotFillTheStore() {
         try (MemberStore store = MemberStore.start(with(MemberSettings.memory(), BUDGET))) {
             long region = create(store, "region", 1_000_000);
             CompletableFuture.allOf(IntStream.range(0, 5_000)

@@ -221,7 +221,7 @@ class TlsIT {
     }
 
     @Test
-    void aMemberWithoutItsDirectoryComesBack() throws Exception {
+    void aMemberWithoutItsDirectoryRejoins() throws Exception {
         cluster.stop("m3");
         Disks.delete(cluster.directory("m3"));
         serves(cluster.startMember(members.get(2)));
@@ -229,7 +229,7 @@ class TlsIT {
     }
 
     @Test
-    void aMemberWhoseCertificateNamesSomebodyElseIsNotReached() throws Exception {
+    void aMemberWithAnotherHostsCertificateIsUnreachable() throws Exception {
         List<Member> one = List.of(LocalCluster.freeMember("x", "127.0.0.5"));
         TlsSettings right = AUTHORITY.write(own.resolve("right"), AUTHORITY.issue("x", "127.0.0.5"));
         TlsSettings wrong = AUTHORITY.write(own.resolve("wrong"), AUTHORITY.issue("x", "elsewhere.example"));

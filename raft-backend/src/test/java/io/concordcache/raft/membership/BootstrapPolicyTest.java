@@ -29,7 +29,7 @@ class BootstrapPolicyTest {
     }
 
     @Test
-    void whereAllAreEmptyTheFirstByNameBootstrapsAtOnce() {
+    void theFirstMemberByNameBootstrapsIfAllAreEmpty() {
         Decision.Bootstrap bootstrap =
                 policy(A1, LostMajorityPolicy.WAIT).initiate(THREE, peers(answer(A1), answer(B1), answer(C1)), 0);
 
@@ -56,7 +56,7 @@ class BootstrapPolicyTest {
     }
 
     @Test
-    void aMajorityBootstrapsByChoiceAfterAWhile() {
+    void withStartEmptyAMajorityBootstrapsAfterADelay() {
         ProbeResults two = peers(answer(A1), answer(B1));
         assertThat(policy(A1, LostMajorityPolicy.WAIT).initiate(THREE, two, 9 * SECOND))
                 .isNull();

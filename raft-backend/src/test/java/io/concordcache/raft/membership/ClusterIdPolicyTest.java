@@ -27,8 +27,8 @@ class ClusterIdPolicyTest {
     }
 
     private static Decision leaderDecides(ProbeResponseBuilder... followers) {
-        MemberPolicy policy =
-                new MemberPolicy(context(A, ClusterSettings.ALL, LostMajorityPolicy.WAIT), new PeerSeedLists(THREE), 0);
+        MembershipDecider policy =
+                new MembershipDecider(context(A, ClusterSettings.ALL, LostMajorityPolicy.WAIT), new PeerSeedLists(THREE), 0);
         return policy.decide(peers(upgraded(A), followers), true, 0);
     }
 
@@ -40,7 +40,7 @@ class ClusterIdPolicyTest {
     }
 
     @Test
-    void notWhileAMemberCouldHaveOneThatTheLeaderDoesNotSee() {
+    void assignsNoIdWhileAMemberMayHaveAnUnknownOne() {
         assertThat(leaderDecides(upgraded(B))).isEqualTo(Decision.NONE);
         assertThat(leaderDecides(upgraded(B), upgraded(C).of(null))).isEqualTo(Decision.NONE);
         assertThat(leaderDecides(upgraded(B), upgraded(C).term(2))).isEqualTo(Decision.NONE);
@@ -61,17 +61,17 @@ class ClusterIdPolicyTest {
 
     @Test
     void raftMessagesOfOtherClustersAndEarlierEpochsAreRefused() {
-        assertThat(ExchangePolicy.raftRefusal(ID, OTHER)).contains(ID.text(), OTHER.text());
-        assertThat(ExchangePolicy.raftRefusal(ID.recovered(), ID)).contains("recovery");
-        assertThat(ExchangePolicy.raftRefusal(ID, ID.recovered())).isNull();
-        assertThat(ExchangePolicy.raftRefusal(ID, ClusterId.NONE)).isNull();
-        assertThat(ExchangePolicy.raftRefusal(ID.recovered(), null)).isNull();
+        assertThat(PeerMessagePolicy.raftRefusal(ID, OTHER)).contains(ID.text(), OTHER.text());
+        assertThat(PeerMessagePolicy.raftRefusal(ID.recovered(), ID)).contains("recovery");
+        assertThat(PeerMessagePolicy.raftRefusal(ID, ID.recovered())).isNull();
+        assertThat(PeerMessagePolicy.raftRefusal(ID, ClusterId.NONE)).isNull();
+        assertThat(PeerMessagePolicy.raftRefusal(ID.recovered(), null)).isNull();
     }
 
     @Test
     void requestsForOtherClustersAndMembersAreRefused() {
-        assertThat(ExchangePolicy.refusal("a", ID, new Envelope(OTHER, ""))).contains(OTHER.text());
-        assertThat(ExchangePolicy.refusal("a+1", ID, new Envelope(ID, "a"))).contains("not a");
-        assertThat(ExchangePolicy.refusal("a", ID, new Envelope(ID, "a"))).isNull();
+        assertThat(PeerMessagePolicy.refusal("a", ID, new Envelope(OTHER, ""))).contains(OTHER.text());
+        assertThat(PeerMessagePolicy.refusal("a+1", ID, new Envelope(ID, "a"))).contains("not a");
+        assertThat(PeerMessagePolicy.refusal("a", ID, new Envelope(ID, "a"))).isNull();
     }
 }

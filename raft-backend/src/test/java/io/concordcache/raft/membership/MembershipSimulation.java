@@ -29,7 +29,7 @@ final class MembershipSimulation {
     private static final Duration AWAY = Duration.ofSeconds(3);
     private static final int MAX_HOSTS = 5;
 
-    /** In ticks of {@link MemberPolicy#INTERVAL}. */
+    /** In ticks of {@link MembershipDecider#INTERVAL}. */
     private static final int PATIENCE = 44;
 
     /** The assumptions that {@code lost-majority: start-empty} relies on. */

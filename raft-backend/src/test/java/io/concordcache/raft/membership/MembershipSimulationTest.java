@@ -75,7 +75,7 @@ class MembershipSimulationTest {
     @Tag("slow")
     @ParameterizedTest
     @EnumSource(value = BrokenPromise.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-    void startEmptyNeedsBothOfItsPromises(BrokenPromise broken) {
+    void startEmptyIsUnsafeIfEitherAssumptionIsViolated(BrokenPromise broken) {
         assertThat(finds(new SimulatedPolicies(), broken, Set.of(Kind.SECOND_CLUSTER, Kind.STALE_READ)))
                 .isTrue();
     }
@@ -92,7 +92,7 @@ class MembershipSimulationTest {
                 Arguments.of("a member forgets its cluster", Kind.FORGOT_CLUSTER, new SimulatedPolicies() {
                     @Override
                     Decision decide(
-                            MemberPolicy policy,
+                            MembershipDecider policy,
                             MemberContext context,
                             ProbeResults peers,
                             boolean hasGroup,

@@ -117,7 +117,7 @@ final class ProbeResponseBuilder {
     /** A member with a disk, one of {@link #THREE}. */
     static MemberContext context(Member self, int voters, LostMajorityPolicy lostMajority) {
         ClusterSettings cluster = new ClusterSettings(
-                Incarnations.first(self), THREE, false, voters, Duration.ofSeconds(2), lostMajority);
+                IncarnationChooser.first(self), THREE, false, voters, Duration.ofSeconds(2), lostMajority);
         return new MemberContext(
                 cluster.withSelf(self), true, Duration.ofMillis(500), null, null, new Random(1)::nextLong);
     }

@@ -50,7 +50,7 @@ class RecoveryPolicyTest {
     }
 
     @Test
-    void aQuorumNeedsNoHelpUnlessItElectsNobody() {
+    void recoveryIsRefusedWithAQuorumUnlessItElectsNoLeader() {
         ProbeResults three = peers(voter(A, 1, 9), voter(B, 1, 9), voter(C, 1, 9));
         assertThat(why(RecoveryPolicy.decide(three, false))).contains("elect a leader by themselves");
         assertThat(RecoveryPolicy.decide(three, true)).isEqualTo(proceed(THREE));

@@ -33,7 +33,7 @@ final class SimulatedCluster {
     }
 
     void tick() {
-        network.now += MemberPolicy.INTERVAL.toNanos();
+        network.now += MembershipDecider.INTERVAL.toNanos();
         if (!network.cuts.isEmpty()) {
             network.cutAt = network.now;
         }
@@ -62,19 +62,19 @@ final class SimulatedCluster {
         host.exitMessage = null;
         SimulatedDirectory stored = host.directory;
         if (stored != null
-                && Incarnations.resumes(
+                && IncarnationChooser.resumes(
                         settings,
-                        new Incarnations.Stored(
+                        new IncarnationChooser.Stored(
                                 stored.member, stored.hasGroup, stored.log != null, stored.initial != null))) {
             run(host, stored, null);
         } else {
-            discard(host, Incarnations.forEmptyDirectory(settings, random::nextLong), null);
+            discard(host, IncarnationChooser.forEmptyDirectory(settings, random::nextLong), null);
         }
     }
 
     private void discard(SimulatedHost host, Member next, Predecessor predecessor) {
         SimulatedDirectory retired = host.directory == null ? null : host.directory.retired;
-        if (retired != null && Incarnations.restoresRetired(host.settings)) {
+        if (retired != null && IncarnationChooser.restoresRetired(host.settings)) {
             run(host, retired, null);
         } else {
             run(host, new SimulatedDirectory(next, random.nextLong(), retired), predecessor);
@@ -189,7 +189,7 @@ final class SimulatedCluster {
         } else if (decision instanceof Decision.RequestAdmission request) {
             member.policy.onAdmissionResponse(admit(member, request.leader()), network.now);
         } else if (decision instanceof Decision.AssignId assign) {
-            directory.clusterId = ExchangePolicy.following(directory.clusterId, assign.clusterId());
+            directory.clusterId = PeerMessagePolicy.following(directory.clusterId, assign.clusterId());
         } else if (decision instanceof Decision.Recover recover) {
             recover(member, recover.membership());
         } else if (decision instanceof Decision.Discard discard) {

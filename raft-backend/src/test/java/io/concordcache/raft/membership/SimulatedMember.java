@@ -13,7 +13,7 @@ final class SimulatedMember {
     final SimulatedHost host;
     final SimulatedDirectory directory;
     final MemberContext context;
-    final MemberPolicy policy;
+    final MembershipDecider policy;
     final PeerSeedLists introductions;
 
     /** On the leader: when each member last responded. */
@@ -36,7 +36,7 @@ final class SimulatedMember {
         this.directory = directory;
         this.context = context;
         this.introductions = new PeerSeedLists(context.cluster().members());
-        this.policy = new MemberPolicy(context, introductions, now);
+        this.policy = new MembershipDecider(context, introductions, now);
     }
 
     Member self() {

@@ -11,7 +11,7 @@ import java.util.Set;
 
 /** The decisions that the simulation takes from the product. A canary overrides one of them. */
 class SimulatedPolicies {
-    Decision decide(MemberPolicy policy, MemberContext context, ProbeResults peers, boolean hasGroup, long nowNanos) {
+    Decision decide(MembershipDecider policy, MemberContext context, ProbeResults peers, boolean hasGroup, long nowNanos) {
         return policy.decide(peers, hasGroup, nowNanos);
     }
 
@@ -24,16 +24,16 @@ class SimulatedPolicies {
     }
 
     Duration leaderTimeout(boolean isVoter) {
-        return MemberPolicy.LEADER_TIMEOUT;
+        return MembershipDecider.LEADER_TIMEOUT;
     }
 
     boolean acceptsRaft(ClusterId own, ClusterId sender) {
-        return ExchangePolicy.raftRefusal(own, sender) == null;
+        return PeerMessagePolicy.raftRefusal(own, sender) == null;
     }
 
     boolean reportsPosition(Member self, ClusterId own, Membership membership, Member reader, Envelope envelope) {
-        return ExchangePolicy.refusal(self.id(), own, envelope) == null
-                && ExchangePolicy.reportsPosition(membership, self.id(), reader.id());
+        return PeerMessagePolicy.refusal(self.id(), own, envelope) == null
+                && PeerMessagePolicy.reportsPosition(membership, self.id(), reader.id());
     }
 
     ShutdownPolicy.Change shutdown(Member self, boolean hasDisk, Membership now, Set<String> answering) {

@@ -159,7 +159,7 @@ final class SimulatedRaft {
                 throw new Violation(Kind.LOST_WRITE, leader + " overwrites what was applied by " + follower);
             }
             own.log = leader.directory.log;
-            own.clusterId = ExchangePolicy.following(own.clusterId, leader.directory.clusterId);
+            own.clusterId = PeerMessagePolicy.following(own.clusterId, leader.directory.clusterId);
             follower.host.knowsCluster = true;
         }
     }

@@ -43,7 +43,7 @@ class NearSimulationTest {
     private static class World {
         private final Recorder recorder = new Recorder();
         private final Random random;
-        private final NearCopies copies;
+        private final BoundedStalenessCache copies;
         private final List<Written> log = new ArrayList<>();
         private final long[] applied = new long[3];
         private final List<Runnable> onTheirWay = new ArrayList<>();
@@ -61,7 +61,7 @@ class NearSimulationTest {
 
         World(long seed, Duration bound) {
             random = new Random(seed);
-            copies = new NearCopies(new NearBounds(100, bound), new NearCachePool(() -> Long.MAX_VALUE));
+            copies = new BoundedStalenessCache(new NearBounds(100, bound), new NearCachePool(() -> Long.MAX_VALUE));
         }
 
         /** Whether the client receives this change. */
@@ -207,7 +207,7 @@ class NearSimulationTest {
 
         private void load() {
             int key = random.nextInt(3);
-            NearCopies.Load load = copies.begin(bytes(key));
+            BoundedStalenessCache.Load load = copies.begin(bytes(key));
             onTheirWay.add(() -> {
                 int member = random.nextInt(3);
                 long index = applied[member];
@@ -222,7 +222,7 @@ class NearSimulationTest {
         }
 
         private void read() {
-            NearCopies.Fence fence = copies.fence(now);
+            BoundedStalenessCache.Fence fence = copies.fence(now);
             if (fence != null) {
                 onTheirWay.add(() -> {
                     long acknowledged = log.size();

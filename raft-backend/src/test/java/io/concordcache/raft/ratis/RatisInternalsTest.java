@@ -16,10 +16,10 @@ import io.concordcache.raft.ratis.log.MemberLog;
 import io.concordcache.raft.ratis.replication.ElectionTimeout;
 import io.concordcache.raft.ratis.statemachine.RatisInternals;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
-import io.concordcache.raft.ratis.storage.MembersFile;
+import io.concordcache.raft.ratis.storage.RaftConfigFileGuard;
 import io.concordcache.raft.ratis.storage.SnapshotFile;
 import io.concordcache.raft.ratis.storage.StartupChecks;
-import io.concordcache.raft.ratis.storage.VoteFile;
+import io.concordcache.raft.ratis.storage.VoteFileGuard;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
@@ -87,7 +87,7 @@ class RatisInternalsTest {
                     .isInstanceOf(MemberLog.class);
             assertThat(server.getRaftStorage().getMetadataFile())
                     .as("VoteFile: RaftStorageImpl.metaFile and its ref")
-                    .isInstanceOf(VoteFile.class);
+                    .isInstanceOf(VoteFileGuard.class);
             assertThat(machine.isServerTerminated()).isFalse();
             machine.requestSnapshot();
             long unused = TextCache.create(store);
@@ -96,8 +96,8 @@ class RatisInternalsTest {
         assertThat(machine.isServerTerminated()).isTrue();
         Path files = directory.resolve(group.getUuid().toString());
         Path current = files.resolve(RaftStorageDirectory.CURRENT_DIR_NAME);
-        assertThat(current.resolve(VoteFile.NAME)).exists();
-        assertThat(current.resolve(MembersFile.NAME)).exists();
+        assertThat(current.resolve(VoteFileGuard.NAME)).exists();
+        assertThat(current.resolve(RaftConfigFileGuard.NAME)).exists();
         assertThat(SnapshotFile.list(files.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME)))
                 .isNotEmpty();
         assertThat(LogFiles.check(current, machine.snapshotIndex()))
@@ -216,7 +216,7 @@ class RatisInternalsTest {
     }
 
     /**
-     * {@link io.concordcache.raft.ratis.transport.FollowerLog.RatisServer#follows} reads the term under the same lock.
+     * {@link io.concordcache.raft.ratis.transport.FollowerAckGuard.RatisServer#follows} reads the term under the same lock.
      */
     @Test
     void votesAreGrantedUnderTheServerLock() throws Exception {

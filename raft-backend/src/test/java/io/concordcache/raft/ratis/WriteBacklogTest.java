@@ -2,7 +2,7 @@ package io.concordcache.raft.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.ratis.log.LogMemory;
+import io.concordcache.raft.ratis.log.LogMemoryBudget;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.MemoryLimit;
 import org.apache.ratis.conf.RaftProperties;
@@ -13,7 +13,7 @@ class WriteBacklogTest {
     private static final long LARGE = 3_900_000;
 
     private final MemoryBudget budget = MemoryBudget.ofMember(MemoryLimit.ofBytes(100 << 20));
-    private final LogMemory memory = new LogMemory(budget);
+    private final LogMemoryBudget memory = new LogMemoryBudget(budget);
     private final WriteBacklog backlog = new WriteBacklog(memory);
 
     @Test
@@ -50,7 +50,7 @@ class WriteBacklogTest {
     void limitsAreBelowThoseOfRatis() {
         RaftProperties engine = new RaftProperties();
         assertThat(WriteBacklog.MAX_ENTRIES).isLessThan(RaftServerConfigKeys.Write.elementLimit(engine));
-        assertThat(LogMemory.MAX_IN_FLIGHT_BYTES + WriteBacklog.RESERVE_BYTES + LARGE)
+        assertThat(LogMemoryBudget.MAX_IN_FLIGHT_BYTES + WriteBacklog.RESERVE_BYTES + LARGE)
                 .isLessThan(RaftServerConfigKeys.Write.byteLimit(engine).getSize());
     }
 }

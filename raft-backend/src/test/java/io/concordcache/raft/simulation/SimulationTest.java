@@ -58,7 +58,7 @@ class SimulationTest {
     }
 
     @Test
-    void aSeedAlwaysRunsTheSame() {
+    void isDeterministicForASeed() {
         Simulation one = new Simulation(5, directory);
         Simulation two = new Simulation(5, directory);
         assertThat(one.run()).isEqualTo(two.run());
@@ -79,7 +79,7 @@ class SimulationTest {
     }
 
     @Test
-    void noticesAClientThatForgetsItsSequence() {
+    void detectsAClientThatForgetsItsSequence() {
         isNoticed(
                 seed -> new Simulation(seed, directory) {
                     @Override
@@ -94,7 +94,7 @@ class SimulationTest {
 
     /** Canary: treats sequence number 1 from an unknown client as an implicit registration. */
     @Test
-    void noticesAReplicaThatTakesASequenceOfOneForANewClient() {
+    void detectsAReplicaThatTreatsSequenceOneAsANewClient() {
         isNoticed(
                 seed -> new Simulation(seed, directory) {
                     @Override
@@ -112,7 +112,7 @@ class SimulationTest {
     }
 
     @Test
-    void noticesAReplicaThatAppliesByItsOwnClock() {
+    void detectsAReplicaThatUsesItsLocalClock() {
         isNoticed(
                 seed -> new Simulation(seed, directory) {
                     @Override
@@ -127,12 +127,12 @@ class SimulationTest {
     }
 
     @Test
-    void noticesASnapshotWithoutTheClients() {
+    void detectsASnapshotWithoutClientSessions() {
         isNoticed(seed -> restoring(seed, true, false), "replicas disagree", "different state", "not known");
     }
 
     @Test
-    void noticesASnapshotWithoutTheClock() {
+    void detectsASnapshotWithoutTheClock() {
         isNoticed(
                 seed -> restoring(seed, false, true),
                 "replicas disagree",
@@ -150,7 +150,7 @@ class SimulationTest {
     }
 
     @Test
-    void noticesAReplicaThatSkipsAnEntryAfterASnapshot() {
+    void detectsAReplicaThatSkipsAnEntryAfterASnapshot() {
         isNoticed(
                 seed -> new Simulation(seed, directory) {
                     @Override
@@ -166,7 +166,7 @@ class SimulationTest {
     }
 
     @Test
-    void noticesAnEntryThatComesBack() {
+    void detectsAnEntryServedAfterItsRemoval() {
         Entry entry = Entry.of(Bytes.EMPTY, 7, 10);
         History history = new History("seed 0");
         history.changed(0, new Change(Change.Kind.CREATED, 1, Bytes.EMPTY, null, entry, 7));

@@ -169,7 +169,7 @@ public abstract class CacheStoreContract {
     }
 
     @Test
-    void conditionsDecideAndReturnTheValueBefore() {
+    void conditionalWritesReturnThePreviousValue() {
         Mutation one = new Mutation.Put(bytes("1"), Expiry.BY_RULE);
         Mutation two = new Mutation.Put(bytes("2"), Expiry.BY_RULE);
         assertThat(returning(Condition.PRESENT, one).status()).isEqualTo(Outcome.Status.FAILED);
@@ -390,7 +390,7 @@ public abstract class CacheStoreContract {
     }
 
     @Test
-    void getAllLeavesOutWhatHasExpired() {
+    void getAllOmitsExpiredEntries() {
         store.execute(put("short", "1", Expiry.after(100)));
         store.execute(put("long", "1", Expiry.ETERNAL));
         await().atMost(PATIENCE).until(() -> {

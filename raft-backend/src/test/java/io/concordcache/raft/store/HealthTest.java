@@ -57,7 +57,7 @@ class HealthTest {
     }
 
     @Test
-    void withoutAMajorityNobodyIsHealthy() {
+    void noMemberIsHealthyWithoutAQuorum() {
         ClusterStatus status = status(
                 "a",
                 member("a", Role.LEADER, 100, 100, null),
@@ -69,7 +69,7 @@ class HealthTest {
     }
 
     @Test
-    void withoutALeaderNobodyIsHealthyAndTheUptimeIsGone() {
+    void withoutALeaderNoMemberIsHealthyAndUptimeIsUnknown() {
         ClusterStatus status =
                 status(null, member("a", Role.CANDIDATE, 100, 100, null), member("b", Role.FOLLOWER, 100, 100, null));
         assertThat(Health.of(status, "b", UPTIME))
@@ -104,7 +104,7 @@ class HealthTest {
     }
 
     @Test
-    void anImpairedMemberSaysWhatIsWrong() {
+    void anImpairedMemberReportsTheCause() {
         ClusterStatus status = status(
                 "a",
                 member("a", Role.LEADER, 100, 100, null),

@@ -114,12 +114,12 @@ class TlsFileFormatsTest {
     }
 
     @Test
-    void aKeyOfPkcs1IsRead() throws Exception {
+    void readsAPkcs1Key() throws Exception {
         read(with(authority.issue("a", rsa, "a.example"), TestCa.pem("RSA PRIVATE KEY", pkcs1(rsa.getPrivate()))));
     }
 
     @Test
-    void aKeyOfSec1IsRead() throws Exception {
+    void readsASec1Key() throws Exception {
         TestCa.Issued own = authority.issue("a", "a.example");
         byte[] number = ((ECPrivateKey) own.key()).getS().toByteArray();
         byte[] padded = new byte[32];
@@ -333,7 +333,7 @@ class TlsFileFormatsTest {
 
     @Test
     @Tag("system")
-    void keysOfOpensslAreRead() throws Exception {
+    void readsOpensslKeys() throws Exception {
         TlsSettings ec = authority.write(directory, authority.issue("a", "a.example"));
         Path original = Files.copy(file("key.pem"), file("original.pem"));
         openssl("ec", "-in", "original.pem", "-out", "key.pem");

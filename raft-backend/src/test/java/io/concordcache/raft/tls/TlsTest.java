@@ -121,7 +121,7 @@ class TlsTest {
     }
 
     @Test
-    void aPeerIsTheMemberWhoseHostOrIdItsCertificateNames() {
+    void aCertificateIdentifiesAMemberByHostOrId() {
         assertThat(peer("a.example").identifies(Member.parse("m1=a.example:7800")))
                 .isTrue();
         assertThat(peer("A.Example").identifies(Member.parse("m1=a.example:7800")))

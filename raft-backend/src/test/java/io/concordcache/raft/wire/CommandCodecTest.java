@@ -45,7 +45,7 @@ class CommandCodecTest {
     }
 
     @Property(tries = 200)
-    void theLeaderPutsItsTimeInFront(@ForAll("entries") LogEntry entry, @ForAll long millis) {
+    void theLeaderPrependsItsTimestamp(@ForAll("entries") LogEntry entry, @ForAll long millis) {
         ByteBuffer request = CommandCodec.encodeRequest(entry);
         assertThat(CommandCodec.decodeRequest(request.duplicate(), millis)).isEqualTo(entry.at(millis));
         ByteBuffer whole = ByteBuffer.allocate(Long.BYTES + request.remaining())

@@ -100,7 +100,7 @@ class RecipesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"servers.yaml", "servers-memory.yaml", "servers-tls.yaml"})
-    void serversUnderstandTheirSettings(String manifest) throws IOException {
+    void serverSettingsAreValid(String manifest) throws IOException {
         Map<String, String> variables = variables(container(manifest), "concord-0");
         isFirstOf(
                 set(manifest),
@@ -109,7 +109,7 @@ class RecipesTest {
     }
 
     @Test
-    void applicationsUnderstandTheirSettings() throws IOException {
+    void applicationSettingsAreValid() throws IOException {
         isFirstOf(set("embedded.yaml"), (MemberSettings) application(variables(container("embedded.yaml"), "shop-0")));
         Map<String, String> client = variables(
                 Recipes.only(Deployment.class, "client.yaml")
@@ -237,7 +237,7 @@ class RecipesTest {
 
     @Test
     @Tag("system")
-    void systemdUnderstandsTheUnit(@TempDir Path directory) throws Exception {
+    void systemdAcceptsTheUnit(@TempDir Path directory) throws Exception {
         String unit = Files.readString(Recipes.DEPLOY.resolve("concord.service"));
         assertThat(verify(directory, unit)).isEmpty();
         assertThat(verify(directory, unit.replace("StateDirectory", "StateDirektory")))
@@ -257,7 +257,7 @@ class RecipesTest {
     }
 
     @Test
-    void theServerOfTheUnitUnderstandsItsFile(@TempDir Path directory) throws IOException {
+    void theUnitsConfigFileIsValid(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("concord.yaml"), Recipes.block("member: a:7800"));
         MemberSettings member = ServerSettings.load(new SettingsLoader(Map.of(), Map.of()), file.toString(), Map.of())
                 .member();

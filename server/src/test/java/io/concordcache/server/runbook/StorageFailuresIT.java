@@ -81,7 +81,7 @@ class StorageFailuresIT extends ClusterFixture {
 
     @Test
     @Covers({"a log is corrupt", "a member does not start: a log or snapshot is corrupt"})
-    void aMemberWithADamagedLogRefusesToStartUntilItsDirectoryIsRemoved() throws IOException {
+    void aMemberWithACorruptLogRefusesToStartUntilItsDirectoryIsRemoved() throws IOException {
         ServerCluster cluster = bootstrap("a b c", FSYNC, "");
         ServerProcess c = cluster.get("c");
         c.write("k", "to-be-damaged");
@@ -112,7 +112,7 @@ class StorageFailuresIT extends ClusterFixture {
 
     @Test
     @Covers("a snapshot is corrupt")
-    void aDamagedSnapshotIsFetchedFromAnotherMember() throws IOException {
+    void aCorruptSnapshotIsFetchedFromAnotherMember() throws IOException {
         ServerCluster cluster = bootstrap("a b c", DISK, "");
         ServerProcess c = cluster.get("c");
         c.concord("snapshot").succeeded();
@@ -126,7 +126,7 @@ class StorageFailuresIT extends ClusterFixture {
 
     @Test
     @Covers({"a snapshot is corrupt", "a member does not start: a log or snapshot is corrupt"})
-    void aSingleMemberWithADamagedSnapshotIsRestoredFromABackup() throws IOException {
+    void aSingleMemberWithACorruptSnapshotIsRestoredFromABackup() throws IOException {
         ServerProcess a = bootstrap("a", DISK, "").get("a");
         Path backup = temporary.resolve("backup.gz");
         a.concord("backup", backup).succeeded();

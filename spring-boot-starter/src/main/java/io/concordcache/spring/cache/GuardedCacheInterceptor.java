@@ -14,7 +14,7 @@ import org.springframework.cache.interceptor.CacheOperationInvoker;
 import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.interceptor.CacheableOperation;
 
-/** Spring's interceptor of cache annotations, which gives each an {@link OperationCache}. Other caches are left alone. Thread-safe. */
+/** Spring's interceptor of cache annotations, which gives each an {@link InvocationCacheView}. Other caches are left alone. Thread-safe. */
 @SuppressWarnings("serial") // as its superclass, whose collaborators are not serializable either
 final class GuardedCacheInterceptor extends CacheInterceptor {
     /** Spring resolves all caches of a call on its thread, before any method runs. */
@@ -45,21 +45,21 @@ final class GuardedCacheInterceptor extends CacheInterceptor {
     @Override
     protected Collection<? extends Cache> getCaches(
             CacheOperationInvocationContext<CacheOperation> context, CacheResolver resolver) {
-        Collection<? extends Cache> views = OperationCache.viewsOf(
+        Collection<? extends Cache> views = InvocationCacheView.viewsOf(
                 super.getCaches(context, resolver),
                 context.getOperation() instanceof CacheableOperation
-                        ? OperationCache.Kind.LOAD
-                        : OperationCache.Kind.CHANGE,
+                        ? InvocationCacheView.Kind.LOAD
+                        : InvocationCacheView.Kind.CHANGE,
                 errors,
                 RESOLVING.get());
         if (!(context.getOperation() instanceof CacheEvictOperation)) {
-            OperationCache.declare(views, context, CachedTypes::ofResult);
+            InvocationCacheView.declare(views, context, CachedTypes::ofResult);
         }
         return views;
     }
 
     @Override
     protected <T> @Nullable T doGet(Cache cache, Object key, Callable<T> valueLoader) {
-        return cache instanceof OperationCache ? cache.get(key, valueLoader) : super.doGet(cache, key, valueLoader);
+        return cache instanceof InvocationCacheView ? cache.get(key, valueLoader) : super.doGet(cache, key, valueLoader);
     }
 }

@@ -9,7 +9,7 @@ import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.jcache.interceptor.DefaultJCacheOperationSource;
 import org.springframework.cache.jcache.interceptor.JCacheOperation;
 
-/** Spring's reader of JSR-107 annotations, whose default resolvers give each an {@link OperationCache}. Thread-safe. */
+/** Spring's reader of JSR-107 annotations, whose default resolvers give each an {@link InvocationCacheView}. Thread-safe. */
 final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource {
     private final ErrorPolicy errors;
 
@@ -39,15 +39,15 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource {
             boolean isLoad = context.getOperation() instanceof JCacheOperation<?> operation
                     && operation.getCacheAnnotation() instanceof CacheResult result
                     && !result.skipGet();
-            Collection<? extends Cache> views = OperationCache.viewsOf(
+            Collection<? extends Cache> views = InvocationCacheView.viewsOf(
                     resolver.resolveCaches(context),
-                    isLoad ? OperationCache.Kind.LOAD : OperationCache.Kind.CHANGE,
+                    isLoad ? InvocationCacheView.Kind.LOAD : InvocationCacheView.Kind.CHANGE,
                     errors,
                     null);
             if (context.getOperation() instanceof JCacheOperation<?> operation
                     && (operation.getCacheAnnotation() instanceof CacheResult
                             || operation.getCacheAnnotation() instanceof CachePut)) {
-                OperationCache.declare(views, context, CachedTypes::ofJsr107);
+                InvocationCacheView.declare(views, context, CachedTypes::ofJsr107);
             }
             return views;
         };

@@ -43,7 +43,7 @@ final class AttributeCodec {
 
     /** @param maxDepth as {@code concord.serialization.max-depth} */
     AttributeCodec(FilterMode mode, List<String> allowed, ClassLoader loader, int maxDepth) {
-        List<String> all = new ArrayList<>(SpringAttributes.CLASSES);
+        List<String> all = new ArrayList<>(SpringAttributeAllowList.CLASSES);
         all.addAll(allowed);
         marshaller = new StandardMarshaller(ClassFilter.of(mode, all), loader, maxDepth);
     }
@@ -77,7 +77,7 @@ final class AttributeCodec {
         try {
             return Bytes.wrap(marshaller.marshal(value));
         } catch (MarshalException e) {
-            if (SpringAttributes.isDispensable(name)) {
+            if (SpringAttributeAllowList.isDispensable(name)) {
                 LOG.debug("The session attribute '{}' is not stored: {}", name, e.getMessage());
                 return null;
             }

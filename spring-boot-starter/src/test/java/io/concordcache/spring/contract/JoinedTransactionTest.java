@@ -77,7 +77,7 @@ class JoinedTransactionTest {
     }
 
     @Test
-    void aPutWaitsForTheRealEnd() {
+    void aPutWaitsForTheOuterTransactionToComplete() {
         try (Application application = new Application(List.of(), Container.class)) {
             Joining transactions = application.bean(Joining.class);
             Cache cache = application.cache("values");

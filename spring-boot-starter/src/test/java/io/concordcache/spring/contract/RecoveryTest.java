@@ -248,7 +248,7 @@ class RecoveryTest {
     }
 
     @Test
-    void byDefaultItDoesNot() throws IOException {
+    void byDefaultAnApplicationDoesNotStartWithoutItsServers() throws IOException {
         try (Cluster server = new Cluster(1)) {
             assertThatThrownBy(() -> new Application(server.asClient("concord.operation-timeout=200ms")).close())
                     .hasStackTraceContaining("127.0.0.1");

@@ -85,7 +85,7 @@ class EhcacheMigrationTest {
     }
 
     @Test
-    void theOldConfigurationClassIsRefusedAsThePageSays() {
+    void theOldConfigurationClassIsRejectedAsDocumented() {
         assertThatThrownBy(() -> application(EhcacheSetup.class).run().close())
                 .hasStackTraceContaining("store by reference is not supported");
     }

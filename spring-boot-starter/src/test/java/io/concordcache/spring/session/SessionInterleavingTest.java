@@ -63,12 +63,12 @@ class SessionInterleavingTest {
     }
 
     @Test
-    void slowRequestsBesideALogin() {
+    void slowRequestsConcurrentWithALogin() {
         run(60, random -> List.of(Action.WRITE, Action.LOGIN_ANN, Action.WRITE));
     }
 
     @Test
-    void slowRequestsBesideALogout() {
+    void slowRequestsConcurrentWithALogout() {
         run(60, random -> List.of(Action.WRITE, Action.CHANGE_ID, Action.LOGOUT, Action.LOGOUT));
     }
 

@@ -166,7 +166,7 @@ abstract class SessionRepositoryContract {
     }
 
     @Test
-    void aDeletedSessionIsNotBroughtBackByARequestThatStillRuns() {
+    void anInFlightRequestDoesNotResurrectADeletedSession() {
         ConcordSession session = saved("a", "1");
         ConcordSession late = found(session);
         late.setAttribute("b", "2");
@@ -262,7 +262,7 @@ abstract class SessionRepositoryContract {
     }
 
     @Test
-    void anIdChangeBesideALoginDoesNotGetTheLogin() {
+    void anIdChangeConcurrentWithALoginDoesNotGetTheLogin() {
         ConcordSession planted = saved("cart", "tea");
         ConcordSession slow = found(planted);
         ConcordSession login = found(planted);
@@ -292,7 +292,7 @@ abstract class SessionRepositoryContract {
 
     /** The filter saves again after a save has failed. */
     @Test
-    void aLoginWhoseAnswerWasLostIsCompletedByTheNextSave() {
+    void aLoginWhoseResponseWasLostIsCompletedByTheNextSave() {
         CacheStore lossy = (CacheStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {CacheStore.class}, (proxy, method, arguments) -> {
                     Object result = method.invoke(store(), arguments);

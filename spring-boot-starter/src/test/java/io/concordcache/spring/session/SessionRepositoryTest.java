@@ -93,7 +93,7 @@ class SessionRepositoryTest extends SessionRepositoryContract {
     }
 
     @Test
-    void aRequestThatTookLongDoesNotShortenWhatALaterOneHasSet() {
+    void aSlowRequestDoesNotShortenTheExpirySetByALaterOne() {
         ConcordSession session = saved();
         ConcordSession slow = found(session);
         slow.setLastAccessedTime(Instant.now());

@@ -2,7 +2,7 @@ package io.concordcache.raft.marshal.copy;
 
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
-import io.concordcache.raft.marshal.inspect.JdkClasses;
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -139,7 +139,7 @@ public final class FieldCopier {
 
     /** Returns a constructor that runs no code of the class or its superclasses, or null if that is impossible. */
     public static @Nullable Constructor<?> blankConstructor(Class<?> type) {
-        return type.isRecord() || Modifier.isAbstract(type.getModifiers()) || JdkClasses.isJdk(type)
+        return type.isRecord() || Modifier.isAbstract(type.getModifiers()) || JdkClassAllowList.isJdk(type)
                 ? null
                 : BLANK.get(type).orElse(null);
     }

@@ -59,9 +59,9 @@ public final class JdkContainers {
     public record Content(
             Kind kind,
             @Nullable Object[] parts,
-            Rebuilder rebuilder,
+            ObjectCopier rebuilder,
             @Nullable Object comparator) {
-        private Content(Kind kind, @Nullable Object[] parts, Rebuilder rebuilder) {
+        private Content(Kind kind, @Nullable Object[] parts, ObjectCopier rebuilder) {
             this(kind, parts, rebuilder, null);
         }
     }
@@ -150,7 +150,7 @@ public final class JdkContainers {
      * Verifies the elements, and that a set or map finds its keys, whose hash codes may have depended on incomplete
      * objects.
      */
-    private interface CheckingRebuilder extends Rebuilder {
+    private interface CheckingRebuilder extends ObjectCopier {
         @Override
         default boolean holds(Object copy, Object[] parts) {
             if (copy instanceof Map<?, ?> map) {
@@ -276,7 +276,7 @@ public final class JdkContainers {
 
     /** Lists from {@code Stream.toList} have the same class as those from {@code List.of}, but permit null. */
     private static Content immutableList(Object list) {
-        Rebuilder rebuilder;
+        ObjectCopier rebuilder;
         try {
             var unused = ((List<?>) list).contains(null);
             rebuilder = (none, parts) -> Arrays.stream(parts).toList();
@@ -293,7 +293,7 @@ public final class JdkContainers {
     }
 
     private static void view(Object example, UnaryOperator<Object> ofBacking) {
-        Rebuilder rebuilder = (none, parts) -> ofBacking.apply(parts[0]);
+        ObjectCopier rebuilder = (none, parts) -> ofBacking.apply(parts[0]);
         BY_CLASS.put(
                 ofBacking.apply(example).getClass(),
                 view -> new Content(Kind.UNMODIFIABLE_VIEW, new Object[] {backing(view)}, rebuilder));

@@ -3,13 +3,13 @@ package io.concordcache.raft.marshal.copy;
 import static java.util.Objects.requireNonNull;
 
 import io.concordcache.raft.marshal.ImmutableTypes;
-import io.concordcache.raft.marshal.LibraryClasses;
+import io.concordcache.raft.marshal.LibraryClassAllowList;
 import io.concordcache.raft.marshal.RecordShape;
 import io.concordcache.raft.marshal.copy.JdkContainers.Content;
 import io.concordcache.raft.marshal.copy.JdkContainers.Kind;
 import io.concordcache.raft.marshal.copy.ValueTemplate.Step;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
-import io.concordcache.raft.marshal.inspect.JdkClasses;
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.io.Serializable;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -93,7 +93,7 @@ public final class TemplateCompiler {
         visited.put(object, step);
         Class<?> type = object.getClass();
         boolean isShared =
-                (type.isArray() || JdkClasses.isJdk(type)) ? visitJdk(object, step) : visitOther(object, step);
+                (type.isArray() || JdkClassAllowList.isJdk(type)) ? visitJdk(object, step) : visitOther(object, step);
         if (isShared) {
             visited.put(object, object);
         }
@@ -110,7 +110,7 @@ public final class TemplateCompiler {
         return areShared;
     }
 
-    private void define(Step step, Rebuilder rebuilder, @Nullable Object[] parts) {
+    private void define(Step step, ObjectCopier rebuilder, @Nullable Object[] parts) {
         step.define(steps.size(), rebuilder, parts);
         steps.add(step);
     }
@@ -172,7 +172,7 @@ public final class TemplateCompiler {
 
     /** Like {@link #visitJdk}, for non-JDK classes. */
     private boolean visitOther(Object object, Step step) {
-        if (LibraryClasses.isImmutableCollection(object.getClass())) {
+        if (LibraryClassAllowList.isImmutableCollection(object.getClass())) {
             return requireShared(visitAll(elementsAndComparator(object)));
         }
         FieldLayout layout = FieldLayout.of(object.getClass());
@@ -257,7 +257,7 @@ public final class TemplateCompiler {
     }
 
     /** Rebuilds a record. The canonical constructor runs on its own earlier output, so it must be idempotent. */
-    private record RecordRebuilder(RecordShape shape) implements Rebuilder {
+    private record RecordRebuilder(RecordShape shape) implements ObjectCopier {
         @Override
         public Object complete(@Nullable Object allocated, @Nullable Object[] parts) {
             return shape.create(parts.clone());
@@ -293,7 +293,7 @@ public final class TemplateCompiler {
         define(step, new BeanRebuilder(copier, prototype, Arrays.copyOf(linked, count)), Arrays.copyOf(parts, count));
     }
 
-    private static final class BeanRebuilder implements Rebuilder {
+    private static final class BeanRebuilder implements ObjectCopier {
         private final FieldCopier copier;
 
         /** Holds the primitive and immutable fields. */

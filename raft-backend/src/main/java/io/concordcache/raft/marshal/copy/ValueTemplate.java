@@ -22,12 +22,12 @@ public final class ValueTemplate {
         private static final Step[] NO_LINKS = {};
         private static final int[] NO_POSITIONS = {};
         private static final Object[] NO_PARTS = {};
-        private static final Rebuilder UNDEFINED = (allocated, parts) -> {
+        private static final ObjectCopier UNDEFINED = (allocated, parts) -> {
             throw new IllegalStateException("the step is not defined");
         };
 
         private int index = -1;
-        private Rebuilder rebuilder = UNDEFINED;
+        private ObjectCopier rebuilder = UNDEFINED;
 
         /** The immutable parts; null at {@link #positions}. */
         private @Nullable Object[] parts = NO_PARTS;
@@ -39,7 +39,7 @@ public final class ValueTemplate {
          * @param partsAndSteps the immutable parts and the steps of the mutable ones; this step takes ownership of the
          *     array
          */
-        void define(int index, Rebuilder rebuilder, @Nullable Object[] partsAndSteps) {
+        void define(int index, ObjectCopier rebuilder, @Nullable Object[] partsAndSteps) {
             this.index = index;
             this.rebuilder = rebuilder;
             this.parts = partsAndSteps.length == 0 ? NO_PARTS : partsAndSteps;

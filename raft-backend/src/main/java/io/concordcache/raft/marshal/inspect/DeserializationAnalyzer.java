@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * analysis therefore follows, transitively, every method that a superclass or interface declares, since those can be
  * called without knowing the class.
  *
- * <p>A class is <em>plain</em> if that code only computes, using JDK methods that {@link JdkCalls} lists, its own
+ * <p>A class is <em>plain</em> if that code only computes, using JDK methods that {@link JdkMethodClassifier} lists, its own
  * methods, and methods of other objects whose code is available. Those objects belong to allowed classes, so their
  * overrides have passed the same check.
  *
@@ -169,7 +169,7 @@ public final class DeserializationAnalyzer {
                     body.calls().stream()
                             .filter(call -> call.exact() && !call.owner().startsWith("["))
                             .map(call -> load(call.owner(), type))
-                            .filter(owner -> !JdkClasses.isJdk(owner) && Serializable.class.isAssignableFrom(owner))
+                            .filter(owner -> !JdkClassAllowList.isJdk(owner) && Serializable.class.isAssignableFrom(owner))
                             .forEach(made::add);
                 }
             }
@@ -227,7 +227,7 @@ public final class DeserializationAnalyzer {
                 && !Collection.class.isAssignableFrom(type)
                 && family.stream()
                         .filter(each -> each.isInterface()
-                                && (!JdkClasses.isJdk(each)
+                                && (!JdkClassAllowList.isJdk(each)
                                         || each.getPackageName().equals("java.util.function")))
                         .flatMap(each -> Arrays.stream(each.getDeclaredMethods()))
                         .anyMatch(method -> Modifier.isAbstract(method.getModifiers())
@@ -251,7 +251,7 @@ public final class DeserializationAnalyzer {
             }
             for (Step step : open) {
                 ClassFile.Body body = body(step);
-                if (body == null || body.calls().stream().anyMatch(JdkCalls::canRunArbitraryCode)) {
+                if (body == null || body.calls().stream().anyMatch(JdkMethodClassifier::canRunArbitraryCode)) {
                     return true;
                 }
             }
@@ -263,16 +263,16 @@ public final class DeserializationAnalyzer {
 
     private boolean isParentHarmless() {
         Class<?> parent = type;
-        while (!JdkClasses.isJdk(parent)) {
+        while (!JdkClassAllowList.isJdk(parent)) {
             parent = parent.getSuperclass();
         }
-        return STATELESS_SUPERCLASSES.contains(parent.getName()) || JdkClasses.isHarmless(parent);
+        return STATELESS_SUPERCLASSES.contains(parent.getName()) || JdkClassAllowList.isHarmless(parent);
     }
 
     /** Queues the entry points of deserialization. Returns false if a class file is unavailable. */
     private boolean queueEntryPoints() {
         for (Class<?> each : family) {
-            if (JdkClasses.isJdk(each)) {
+            if (JdkClassAllowList.isJdk(each)) {
                 continue;
             }
             ClassFile file = file(each);
@@ -341,7 +341,7 @@ public final class DeserializationAnalyzer {
 
     private Set<String> signatures(Class<?> each) {
         Set<String> all = new HashSet<>();
-        ClassFile file = JdkClasses.isJdk(each) ? null : file(each);
+        ClassFile file = JdkClassAllowList.isJdk(each) ? null : file(each);
         if (file != null) {
             file.methods().stream()
                     .filter(method -> !method.is(ClassFile.STATIC_FLAG) && !method.is(ClassFile.PRIVATE_FLAG))
@@ -414,8 +414,8 @@ public final class DeserializationAnalyzer {
         if (!call.exact() && isUniversalMethod(owner, call)) {
             return true; // this method is analyzed for the receiver's own class
         }
-        if (JdkClasses.isJdk(owner)) {
-            return JdkCalls.isDataHandling(owner, call);
+        if (JdkClassAllowList.isJdk(owner)) {
+            return JdkMethodClassifier.isDataHandling(owner, call);
         }
         if (from.organization() != null && !from.organization().equals(organization(name))) {
             return true;
@@ -439,7 +439,7 @@ public final class DeserializationAnalyzer {
     private boolean follow(Class<?> start, ClassFile.Call call, @Nullable String organization) {
         Set<Class<?>> all = hierarchyOf(start);
         for (Class<?> each : all) {
-            ClassFile file = JdkClasses.isJdk(each) ? null : file(each);
+            ClassFile file = JdkClassAllowList.isJdk(each) ? null : file(each);
             ClassFile.Method method = file == null ? null : file.method(call.name(), call.descriptor());
             if (method != null) {
                 enqueue(each, method, organization);
@@ -447,9 +447,9 @@ public final class DeserializationAnalyzer {
             }
         }
         for (Class<?> each : all) {
-            if (JdkClasses.isJdk(each)
+            if (JdkClassAllowList.isJdk(each)
                     && declared.computeIfAbsent(each, this::signatures).contains(call.signature())) {
-                return JdkCalls.isDataHandling(
+                return JdkMethodClassifier.isDataHandling(
                         each,
                         new ClassFile.Call(
                                 call.exact(), each.getName().replace('.', '/'), call.name(), call.descriptor()));

@@ -62,7 +62,7 @@ public final class FieldLayout {
         for (Field field : owner.getDeclaredFields()) {
             if (Modifier.isStatic(field.getModifiers())) {
                 hasWriteHook |= field.getName().equals("serialPersistentFields");
-            } else if (JdkClasses.isJdk(owner) || !field.trySetAccessible()) {
+            } else if (JdkClassAllowList.isJdk(owner) || !field.trySetAccessible()) {
                 isOpaque = true;
             } else {
                 all.add(field);

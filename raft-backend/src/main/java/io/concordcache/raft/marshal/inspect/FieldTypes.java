@@ -71,7 +71,7 @@ public final class FieldTypes {
     private void addClass(Class<?> type) {
         if (type.isArray()) {
             add(type.getComponentType());
-        } else if (!JdkClasses.isJdk(type) && found.add(type) && !type.isEnum()) {
+        } else if (!JdkClassAllowList.isJdk(type) && found.add(type) && !type.isEnum()) {
             try {
                 addParts(type);
             } catch (LinkageError | TypeNotPresentException e) {

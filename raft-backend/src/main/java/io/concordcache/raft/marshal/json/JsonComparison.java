@@ -2,7 +2,7 @@ package io.concordcache.raft.marshal.json;
 
 import io.concordcache.raft.marshal.ImmutableTypes;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
-import io.concordcache.raft.marshal.inspect.JdkClasses;
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import io.concordcache.raft.marshal.key.KeyComparison;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -88,7 +88,7 @@ final class JsonComparison {
     }
 
     private @Nullable String compareFields(Object original, Object copy) {
-        if (JdkClasses.isJdk(original.getClass()) || !visited.add(copy)) {
+        if (JdkClassAllowList.isJdk(original.getClass()) || !visited.add(copy)) {
             return null;
         }
         Set<String> ignored = ignoredByHolder;
@@ -113,7 +113,7 @@ final class JsonComparison {
     private @Nullable String compareAddedFields(Object original, Object copy) {
         Class<?> type = original.getClass();
         Class<?> base = type;
-        while (!JdkClasses.isJdk(base)) {
+        while (!JdkClassAllowList.isJdk(base)) {
             base = Objects.requireNonNull(base.getSuperclass());
         }
         if (base == type

@@ -2,11 +2,11 @@ package io.concordcache.raft.marshal.key;
 
 import io.concordcache.raft.marshal.GraphLimits;
 import io.concordcache.raft.marshal.ImmutableTypes;
-import io.concordcache.raft.marshal.KeyTypes;
+import io.concordcache.raft.marshal.StableKeyTypes;
 import io.concordcache.raft.marshal.copy.FieldCopier;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.HibernateObjects;
-import io.concordcache.raft.marshal.inspect.JdkClasses;
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -84,7 +84,7 @@ public final class KeyComparison {
 
     /** Returns whether the class uses identity equality. Stores no ClassValue on JDK classes. */
     public static boolean comparesIdentity(Class<?> type) {
-        return type.isArray() || (!JdkClasses.isJdk(type) && COMPARES_IDENTITY.get(type));
+        return type.isArray() || (!JdkClassAllowList.isJdk(type) && COMPARES_IDENTITY.get(type));
     }
 
     /** Calls {@code equals}, and returns false if it throws, as it may for an incomplete copy. */
@@ -156,7 +156,7 @@ public final class KeyComparison {
     }
 
     private static boolean isJdkOrArray(Object part) {
-        return part.getClass().isArray() || JdkClasses.isJdk(part.getClass());
+        return part.getClass().isArray() || JdkClassAllowList.isJdk(part.getClass());
     }
 
     private Result compareContent(Object part, Object copy) {
@@ -277,6 +277,6 @@ public final class KeyComparison {
     }
 
     private static int leafHash(@Nullable Object value) {
-        return value != null && KeyTypes.equalsAsStored(value.getClass()) ? value.hashCode() : 0;
+        return value != null && StableKeyTypes.equalsAsStored(value.getClass()) ? value.hashCode() : 0;
     }
 }

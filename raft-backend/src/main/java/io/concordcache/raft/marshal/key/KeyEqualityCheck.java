@@ -7,7 +7,7 @@ import io.concordcache.raft.marshal.RecordShape;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.FieldTypes;
-import io.concordcache.raft.marshal.inspect.JdkClasses;
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
@@ -29,7 +29,7 @@ final class KeyEqualityCheck {
     private static final ClassValue<AtomicBoolean> DONE = new ClassValue<>() {
         @Override
         protected AtomicBoolean computeValue(Class<?> type) {
-            return new AtomicBoolean(type.isArray() || type.isEnum() || JdkClasses.isJdk(type));
+            return new AtomicBoolean(type.isArray() || type.isEnum() || JdkClassAllowList.isJdk(type));
         }
     };
 
@@ -81,7 +81,7 @@ final class KeyEqualityCheck {
             addIgnored(key, copy, RecordShape.of(copy.getClass()), ignored);
         } else {
             for (Class<?> type = copy.getClass();
-                    type != null && !JdkClasses.isJdk(type) && Serializable.class.isAssignableFrom(type);
+                    type != null && !JdkClassAllowList.isJdk(type) && Serializable.class.isAssignableFrom(type);
                     type = type.getSuperclass()) {
                 addIgnored(key, copy, type, ignored);
             }

@@ -2,11 +2,11 @@ package io.concordcache.raft.marshal.key;
 
 import io.concordcache.raft.marshal.GraphLimits;
 import io.concordcache.raft.marshal.ImmutableTypes;
-import io.concordcache.raft.marshal.KeyTypes;
+import io.concordcache.raft.marshal.StableKeyTypes;
 import io.concordcache.raft.marshal.copy.JdkContainers;
 import io.concordcache.raft.marshal.copy.JdkContainers.Content;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
-import io.concordcache.raft.marshal.inspect.JdkClasses;
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.net.URI;
@@ -123,7 +123,7 @@ public final class KeyFingerprint {
                 return add(type, 0) && visitAll(array, depth);
             } else if (part instanceof Enum) {
                 return add(part);
-            } else if (type.isArray() || JdkClasses.isJdk(type)) {
+            } else if (type.isArray() || JdkClassAllowList.isJdk(type)) {
                 return visitJdk(part, depth);
             }
             FieldLayout layout = FieldLayout.of(type);
@@ -154,7 +154,7 @@ public final class KeyFingerprint {
         @SuppressWarnings("JavaUtilDate") // applications use Date
         private boolean visitJdk(Object part, int depth) {
             Class<?> type = part.getClass();
-            if (KeyTypes.equalsAsStored(type)
+            if (StableKeyTypes.equalsAsStored(type)
                     || part instanceof Locale
                     || part instanceof Currency
                     || ImmutableTypes.isJavaTime(type)) {

@@ -1,6 +1,6 @@
 package io.concordcache.raft.marshal.key;
 
-import io.concordcache.raft.marshal.KeyTypes;
+import io.concordcache.raft.marshal.StableKeyTypes;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
@@ -98,7 +98,7 @@ public final class KeyMarshaller implements Marshaller {
      * @throws io.concordcache.raft.marshal.MarshalException if the key cannot be written or is rejected
      */
     public Encodings encodings(Object key) {
-        if (KeyTypes.equalsAsStored(key.getClass())) {
+        if (StableKeyTypes.equalsAsStored(key.getClass())) {
             byte[] only = standard.marshal(key);
             return new Encodings(only, List.of(only), false);
         }
@@ -109,16 +109,16 @@ public final class KeyMarshaller implements Marshaller {
     }
 
     private Encodings encodings(Object key, byte[] before) {
-        KeyStream.Forms forms = before[0] != Tag.SERIALIZED || KeyTypes.hasUniqueSerializedForm(key.getClass())
+        KeyStreamCanonicalizer.Forms forms = before[0] != Tag.SERIALIZED || StableKeyTypes.hasUniqueSerializedForm(key.getClass())
                 ? null
-                : KeyStream.read(before, declared);
+                : KeyStreamCanonicalizer.read(before, declared);
         if (forms == null) {
             return new Encodings(before, List.of(before), false);
         }
         List<byte[]> all = new ArrayList<>(4);
         all.add(forms.canonical());
         addNew(all, before);
-        boolean isOfOneForm = KeyTypes.equalKeysGiveEqualBytes(key.getClass());
+        boolean isOfOneForm = StableKeyTypes.equalKeysGiveEqualBytes(key.getClass());
         if (!isOfOneForm) {
             addNew(all, forms.unshared());
             addNew(all, forms.withImmutableLists());
@@ -134,7 +134,7 @@ public final class KeyMarshaller implements Marshaller {
 
     /** Returns whether this encoding may be missing from the {@link #encodings} of an equal key. */
     public boolean isRare(byte[] name) {
-        KeyStream.Forms forms = KeyStream.read(name, declared);
+        KeyStreamCanonicalizer.Forms forms = KeyStreamCanonicalizer.read(name, declared);
         return forms != null
                 && forms.mayHaveMore()
                 && !Arrays.equals(name, forms.canonical())
@@ -144,7 +144,7 @@ public final class KeyMarshaller implements Marshaller {
 
     /** Converts any encoding of a key to the canonical one. Returns the same array if it is already canonical. */
     public byte[] canonical(byte[] name) {
-        KeyStream.Forms forms = KeyStream.read(name, declared);
+        KeyStreamCanonicalizer.Forms forms = KeyStreamCanonicalizer.read(name, declared);
         byte[] canonical = forms == null ? name : forms.canonical();
         return Arrays.equals(canonical, name) ? name : canonical;
     }

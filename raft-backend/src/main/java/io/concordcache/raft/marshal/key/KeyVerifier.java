@@ -1,14 +1,14 @@
 package io.concordcache.raft.marshal.key;
 
 import io.concordcache.raft.marshal.GraphLimits;
-import io.concordcache.raft.marshal.LibraryClasses;
+import io.concordcache.raft.marshal.LibraryClassAllowList;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.Tag;
 import io.concordcache.raft.marshal.copy.FieldCopier;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
-import io.concordcache.raft.marshal.inspect.JdkClasses;
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.io.Serializable;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -42,7 +42,7 @@ final class KeyVerifier implements Consumer<Object> {
             FieldLayout layout = FieldLayout.of(type);
             return !layout.all().isEmpty()
                     && !layout.hasReadResolve()
-                    && !LibraryClasses.contains(type)
+                    && !LibraryClassAllowList.contains(type)
                     && !type.getName().startsWith("kotlin.");
         }
     };
@@ -63,7 +63,7 @@ final class KeyVerifier implements Consumer<Object> {
 
     @Override
     public void accept(Object part) {
-        if (JdkClasses.isJdk(part.getClass())) {
+        if (JdkClassAllowList.isJdk(part.getClass())) {
             losesOrder |= part instanceof LinkedHashSet || part instanceof LinkedHashMap;
             holdsUrl |= part instanceof URL;
         } else if (!part.getClass().isArray() && !(part instanceof Enum)) {
@@ -217,7 +217,7 @@ final class KeyVerifier implements Consumer<Object> {
 
     private static MarshalException notEqualToCopy(Object part) {
         Class<?> type = part.getClass();
-        List<Field> transients = type.isArray() || JdkClasses.isJdk(type)
+        List<Field> transients = type.isArray() || JdkClassAllowList.isJdk(type)
                 ? List.of()
                 : fieldsWithValues(FieldLayout.of(type).transients(), part);
         return new MarshalException(refusal(part) + "it is not equal to its stored copy"

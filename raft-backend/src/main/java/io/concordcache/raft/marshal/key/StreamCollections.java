@@ -56,7 +56,7 @@ final class StreamCollections {
         final Set<String> fields = new HashSet<>(List.of(OBJECT_TYPE, "Ljava/io/Serializable;"));
 
         Kind(Object usual, String... fields) {
-            this.type = KeyStream.describe(usual);
+            this.type = KeyStreamCanonicalizer.describe(usual);
             for (String field : fields) {
                 this.fields.add('L' + field + ';');
             }
@@ -66,12 +66,12 @@ final class StreamCollections {
     record Content(Kind kind, List<Object> elements) {}
 
     /** The descriptor of the serialization proxy of {@code List.of}. */
-    static final ClassDescriptor IMMUTABLE = KeyStream.describe(List.of());
+    static final ClassDescriptor IMMUTABLE = KeyStreamCanonicalizer.describe(List.of());
 
-    static final ClassDescriptor OBJECTS = KeyStream.describe(new Object[0]);
+    static final ClassDescriptor OBJECTS = KeyStreamCanonicalizer.describe(new Object[0]);
 
     @SuppressWarnings("JavaUtilDate") // applications use Date
-    static final ClassDescriptor DATE = KeyStream.describe(new Date(0));
+    static final ClassDescriptor DATE = KeyStreamCanonicalizer.describe(new Date(0));
 
     /** These descriptors by class name, so that parsed ones can be compared by identity. */
     static final Map<String, ClassDescriptor> USUAL = usual();

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The elements of a Java serialization stream (Java Object Serialization Specification, chapter 6), as parsed by
- * {@link KeyStream}.
+ * {@link KeyStreamCanonicalizer}.
  */
 final class StreamElements {
     static final int NULL = 0x70;

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the nodes parsed by {@link KeyStream} as Java serialization would write an equivalent object graph. */
+/** Writes the nodes parsed by {@link KeyStreamCanonicalizer} as Java serialization would write an equivalent object graph. */
 final class StreamOutput {
     /** The maximum number of objects in an unshared encoding, counting each occurrence. */
     private static final int MAX_UNSHARED = 10_000;

@@ -4,7 +4,7 @@ import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.member.replica.Replica;
-import io.concordcache.raft.membership.LevelPolicy;
+import io.concordcache.raft.membership.FeatureLevelPolicy;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Raises the feature level on the leader, and rejects joining members that do not support it. {@link LevelPolicy}
+ * Raises the feature level on the leader, and rejects joining members that do not support it. {@link FeatureLevelPolicy}
  * decides. Thread-safe.
  */
 public final class FeatureLevelUpgrader {
@@ -90,8 +90,8 @@ public final class FeatureLevelUpgrader {
         if (admissions.get() > 0) {
             throw new StoreUnavailableException("not finalized: a member is being added; try again");
         }
-        LevelPolicy.Blocked blocked =
-                monitor == null ? null : LevelPolicy.raise(monitor.discover().peers(), target);
+        FeatureLevelPolicy.Blocked blocked =
+                monitor == null ? null : FeatureLevelPolicy.raise(monitor.discover().peers(), target);
         if (blocked != null) {
             String why = "not finalized: " + blocked.why();
             throw blocked.isTransient()
@@ -108,7 +108,7 @@ public final class FeatureLevelUpgrader {
                     && joining.maxLevel() < FeatureLevel.LATEST) { // the log may hold a level that is not applied
                 throw new StoreUnavailableException("not added: this member has just become leader; try again");
             }
-            String refusal = LevelPolicy.joinRefusal(joining, Math.max(proposed, level()));
+            String refusal = FeatureLevelPolicy.joinRefusal(joining, Math.max(proposed, level()));
             if (refusal != null) {
                 throw new RequestRejectedException(Reason.NO_CLUSTER, refusal);
             }

@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.core.FeatureLevel;
-import io.concordcache.raft.member.memory.MemberBudgets;
+import io.concordcache.raft.member.memory.PeerDataLimits;
 import io.concordcache.raft.member.replica.MemberSnapshots;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.member.replica.ReplicaSupervisor;
@@ -60,7 +60,7 @@ public final class MemberAdmin implements ClusterAdmin {
     private final MemberSnapshots snapshots;
     private final QuorumRecovery recovery;
     private final FeatureLevelUpgrader levels;
-    private final MemberBudgets budgets;
+    private final PeerDataLimits budgets;
 
     private record Addition(Member member, CompletableFuture<?> done) {}
 
@@ -76,7 +76,7 @@ public final class MemberAdmin implements ClusterAdmin {
             MemberSnapshots snapshots,
             ClientLeaseManager clients,
             FeatureLevelUpgrader levels,
-            MemberBudgets budgets) {
+            PeerDataLimits budgets) {
         this.budgets = budgets;
         this.levels = levels;
         this.settings = settings;

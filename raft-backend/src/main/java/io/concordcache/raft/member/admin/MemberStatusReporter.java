@@ -7,7 +7,7 @@ import io.concordcache.raft.member.replica.MemberMeters;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.member.replica.StoreDirectory;
 import io.concordcache.raft.member.replica.StoreRegistrations;
-import io.concordcache.raft.membership.MemberPolicy;
+import io.concordcache.raft.membership.MembershipDecider;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.lease.ClientLeaseManager;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
@@ -79,7 +79,7 @@ public final class MemberStatusReporter {
      */
     public @Nullable Member leader() {
         RatisMember started = cluster == null ? null : replica.memberOrNull();
-        return started == null || started.leaderSilentMillis() >= MemberPolicy.LEADER_TIMEOUT.toMillis()
+        return started == null || started.leaderSilentMillis() >= MembershipDecider.LEADER_TIMEOUT.toMillis()
                 ? null
                 : started.leader();
     }

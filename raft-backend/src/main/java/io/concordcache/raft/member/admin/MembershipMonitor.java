@@ -9,9 +9,9 @@ import io.concordcache.raft.member.identity.PeerProber;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.member.replica.ReplicaSupervisor;
 import io.concordcache.raft.membership.Decision;
-import io.concordcache.raft.membership.ExchangePolicy;
+import io.concordcache.raft.membership.PeerMessagePolicy;
 import io.concordcache.raft.membership.MemberContext;
-import io.concordcache.raft.membership.MemberPolicy;
+import io.concordcache.raft.membership.MembershipDecider;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.membership.PeerSeedLists;
 import io.concordcache.raft.membership.Predecessor;
@@ -40,7 +40,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Runs the {@link MemberPolicy} of one incarnation on a thread of its own, and carries out its decisions. */
+/** Runs the {@link MembershipDecider} of one incarnation on a thread of its own, and carries out its decisions. */
 public final class MembershipMonitor implements AutoCloseable {
     private static final Logger LOG = Log.of(MembershipMonitor.class);
 
@@ -65,7 +65,7 @@ public final class MembershipMonitor implements AutoCloseable {
     private final PeerProber prober;
 
     /** Guarded by itself. */
-    private final MemberPolicy policy;
+    private final MembershipDecider policy;
 
     private final CompletableFuture<Decision> ended = new CompletableFuture<>();
     private final Thread thread = StoreThreads.daemon("concord-membership").newThread(this::run);
@@ -91,7 +91,7 @@ public final class MembershipMonitor implements AutoCloseable {
         this.supervisor = supervisor;
         this.statusReporter = statusReporter;
         this.channels = channels;
-        this.policy = new MemberPolicy(context, peerSeeds, System.nanoTime());
+        this.policy = new MembershipDecider(context, peerSeeds, System.nanoTime());
         this.prober = new PeerProber(channels, () -> probeResponse(null));
         channels.setClusterId(identity::clusterId);
     }
@@ -233,7 +233,7 @@ public final class MembershipMonitor implements AutoCloseable {
                     && context.cluster().self().isLaterLife();
             long interval = isJoining || (member != null && !member.hasGroup())
                     ? JOIN_INTERVAL_NANOS
-                    : MemberPolicy.INTERVAL.toNanos();
+                    : MembershipDecider.INTERVAL.toNanos();
             LockSupport.parkNanos(Math.max(JOIN_INTERVAL_NANOS, interval - (System.nanoTime() - began)));
         }
     }
@@ -301,7 +301,7 @@ public final class MembershipMonitor implements AutoCloseable {
     private void assignId(RatisMember member, Decision.AssignId assign) {
         try {
             identity.update(
-                    own -> member.term() == assign.term() ? ExchangePolicy.following(own, assign.clusterId()) : own);
+                    own -> member.term() == assign.term() ? PeerMessagePolicy.following(own, assign.clusterId()) : own);
             LOG.info("The cluster id is {}", identity.clusterId().text());
         } catch (IOException e) {
             report("the cluster id cannot be stored: " + e);

@@ -3,7 +3,7 @@ package io.concordcache.raft.member.admin;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.member.replica.ReplicaSupervisor;
-import io.concordcache.raft.membership.MemberPolicy;
+import io.concordcache.raft.membership.MembershipDecider;
 import io.concordcache.raft.membership.ProbeResults;
 import io.concordcache.raft.membership.RecoveryPolicy;
 import io.concordcache.raft.ratis.RatisMember;
@@ -81,7 +81,7 @@ public final class QuorumRecovery {
                 throw new StoreUnavailableException(
                         "not recovered: other members keep starting and stopping; try again");
             }
-            LockSupport.parkNanos(MemberPolicy.INTERVAL.toNanos());
+            LockSupport.parkNanos(MembershipDecider.INTERVAL.toNanos());
             peers = monitor.discover().peers();
         }
         return peers;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.member.identity;
 
-import io.concordcache.raft.membership.ExchangePolicy;
+import io.concordcache.raft.membership.PeerMessagePolicy;
 import io.concordcache.raft.membership.PeerSeedLists;
 import io.concordcache.raft.ratis.transport.ClusterGuard;
 import io.concordcache.raft.store.Member;
@@ -58,7 +58,7 @@ public final class ClusterIdGuard implements ClusterGuard {
     @Override
     public void following(ClusterId leader) throws IOException {
         if (!leader.equals(identity.clusterId())) {
-            identity.update(own -> ExchangePolicy.following(own, leader));
+            identity.update(own -> PeerMessagePolicy.following(own, leader));
         }
     }
 
@@ -76,6 +76,6 @@ public final class ClusterIdGuard implements ClusterGuard {
     public @Nullable String refusal(Request request, @Nullable Envelope envelope) {
         return envelope == null || request instanceof Request.Probe || request instanceof Request.Status
                 ? null
-                : ExchangePolicy.refusal(self.id(), clusterId(), envelope);
+                : PeerMessagePolicy.refusal(self.id(), clusterId(), envelope);
     }
 }

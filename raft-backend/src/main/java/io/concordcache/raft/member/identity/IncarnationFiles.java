@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.identity;
 
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.membership.Incarnations;
+import io.concordcache.raft.membership.IncarnationChooser;
 import io.concordcache.raft.membership.LogPosition;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.log.DurableFiles;
@@ -51,25 +51,25 @@ public final class IncarnationFiles {
         if (stored != null && id != null && Member.nameOf(id).equals(self.name())) {
             Member member = new Member(id, self.host(), self.port());
             boolean isInitialMember = !stored.initialMembership().voters().isEmpty();
-            Incarnations.Stored facts = new Incarnations.Stored(
+            IncarnationChooser.Stored facts = new IncarnationChooser.Stored(
                     member,
                     Files.exists(group)
                             || (stored.clusterId().isKnown() && !isInitialMember), // or was about to open one
                     StartupChecks.hasEntries(group) || (!member.isLaterLife() && StartupChecks.hasConfiguration(group)),
                     isInitialMember);
-            if (Incarnations.resumes(cluster, facts)) {
+            if (IncarnationChooser.resumes(cluster, facts)) {
                 return member;
             }
         } else if (id != null || Files.exists(group)) {
             return self; // another member's directory; startup rejects it with an explanation
         }
-        return discardAndRestore(cluster, Incarnations.forEmptyDirectory(cluster, new SecureRandom()::nextLong));
+        return discardAndRestore(cluster, IncarnationChooser.forEmptyDirectory(cluster, new SecureRandom()::nextLong));
     }
 
     /** As {@link #discard}. Returns the retired incarnation if it is restored, otherwise {@code next}. */
     public Member discardAndRestore(ClusterSettings cluster, Member next) throws IOException {
         discard();
-        if (!Files.exists(retiredIdentity) || !Incarnations.restoresRetired(cluster)) {
+        if (!Files.exists(retiredIdentity) || !IncarnationChooser.restoresRetired(cluster)) {
             return next;
         }
         LOG.warn("Restoring the data in {}: the member did not get a newer copy", retired);
@@ -88,7 +88,7 @@ public final class IncarnationFiles {
 
     /** Returns where the log of the retired data ends, or null if there is no data to restore. */
     public @Nullable LogPosition restorable(ClusterSettings cluster) {
-        return Incarnations.restoresRetired(cluster) ? retiredAt() : null;
+        return IncarnationChooser.restoresRetired(cluster) ? retiredAt() : null;
     }
 
     private @Nullable LogPosition retiredAt() {

@@ -67,7 +67,7 @@ public final class Evictor {
 
     private final EvictionPlanner evictions = new EvictionPlanner(this::scheduleEarlyReport, this::evicting);
     private final EvictionLogger log = new EvictionLogger();
-    private final MemoryPressure pressure;
+    private final EvictionDemand pressure;
     private final GroupCommit commit;
     private final MemberChannels channels;
     private final ScheduledExecutorService scheduler;
@@ -94,7 +94,7 @@ public final class Evictor {
             ScheduledExecutorService scheduler,
             Supplier<CacheState> state,
             LeaderLocator lead,
-            MemoryPressure pressure) {
+            EvictionDemand pressure) {
         this.pressure = pressure;
         this.commit = commit;
         this.channels = channels;

@@ -77,7 +77,7 @@ public final class Replica {
     private final Executor snapshotWriter;
     private final Listener listener;
     private final CompletableFuture<Void> led = new CompletableFuture<>();
-    private final LoadBackoff backoff = new LoadBackoff();
+    private final SnapshotLoadBackoff backoff = new SnapshotLoadBackoff();
 
     private volatile RatisStateMachine stateMachine;
     private volatile @Nullable RatisMember member;
@@ -237,7 +237,7 @@ public final class Replica {
         return directory;
     }
 
-    LoadBackoff backoff() {
+    SnapshotLoadBackoff backoff() {
         return backoff;
     }
 

@@ -52,7 +52,7 @@ public final class ReplicaSupervisor {
     private final Replica replica;
     private final Starter starter;
     private final Path directory;
-    private final LoadBackoff backoff;
+    private final SnapshotLoadBackoff backoff;
     private final AtomicBoolean restarting = new AtomicBoolean();
 
     private volatile CompletableFuture<?> starting = CompletableFuture.completedFuture(null);

@@ -3,7 +3,7 @@ package io.concordcache.raft.member.rpc;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.replica.Replica;
-import io.concordcache.raft.ratis.link.Rpc;
+import io.concordcache.raft.ratis.link.GrpcMethod;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.BufferPool;
@@ -15,7 +15,7 @@ import java.util.concurrent.Semaphore;
 
 /** Manages the change streams from this member to its clients. */
 public final class ChangeStreams {
-    private static final long MAX_MESSAGE_BYTES = Rpc.MAX_MESSAGE_BYTES - (8L << 20);
+    private static final long MAX_MESSAGE_BYTES = GrpcMethod.MAX_MESSAGE_BYTES - (8L << 20);
     private static final int CHANGE_OVERHEAD = 1 << 10;
 
     /** The JVM's default limit of direct memory is the size of the heap; the transport may fill this fraction of it. */

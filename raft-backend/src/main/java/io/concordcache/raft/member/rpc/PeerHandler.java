@@ -3,7 +3,7 @@ package io.concordcache.raft.member.rpc;
 import io.concordcache.raft.member.admin.MembershipMonitor;
 import io.concordcache.raft.member.replica.MemberSnapshots;
 import io.concordcache.raft.member.replica.Replica;
-import io.concordcache.raft.membership.ExchangePolicy;
+import io.concordcache.raft.membership.PeerMessagePolicy;
 import io.concordcache.raft.ratis.MemberPosition;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.link.Caller;
@@ -55,7 +55,7 @@ public final class PeerHandler implements MemberService.RequestHandler {
 
     private Response.Position position(String reader) {
         RatisMember member = replica.member();
-        if (!member.isRunning() || !ExchangePolicy.reportsPosition(member.membership(), self.id(), reader)) {
+        if (!member.isRunning() || !PeerMessagePolicy.reportsPosition(member.membership(), self.id(), reader)) {
             throw new StoreUnavailableException("this member and the reader are not in the same configuration");
         }
         notifier.notifyNow(reader);

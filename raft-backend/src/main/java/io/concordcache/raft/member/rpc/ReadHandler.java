@@ -4,7 +4,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.member.memory.Evictor;
-import io.concordcache.raft.member.read.MemberReads;
+import io.concordcache.raft.member.read.ReplicaReader;
 import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.replica.MemberMeters;
 import io.concordcache.raft.member.replica.Replica;
@@ -24,7 +24,7 @@ public final class ReadHandler implements MemberService.RequestHandler {
 
     private final Replica replica;
     private final ReadConsistency consistency;
-    private final MemberReads reads;
+    private final ReplicaReader reads;
     private final MemberMeters meters;
     private final Evictor evictor;
     private final ClientLeaseManager clients;
@@ -32,7 +32,7 @@ public final class ReadHandler implements MemberService.RequestHandler {
     public ReadHandler(
             Replica replica,
             ReadConsistency consistency,
-            MemberReads reads,
+            ReplicaReader reads,
             MemberMeters meters,
             Evictor evictor,
             ClientLeaseManager clients) {

@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.rpc;
 
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.member.read.MemberReads;
+import io.concordcache.raft.member.read.ReplicaReader;
 import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.replica.StateExport;
 import io.concordcache.raft.ratis.link.Caller;
@@ -23,14 +23,14 @@ public final class StreamHandler {
     private final RequestAuthorizer authorizer;
     private final ChangeStreams changeStreams;
     private final ReadConsistency consistency;
-    private final MemberReads reads;
+    private final ReplicaReader reads;
     private final StateExport copy;
 
     public StreamHandler(
             RequestAuthorizer authorizer,
             ChangeStreams changeStreams,
             ReadConsistency consistency,
-            MemberReads reads,
+            ReplicaReader reads,
             StateExport copy) {
         this.authorizer = authorizer;
         this.changeStreams = changeStreams;

@@ -288,9 +288,9 @@ public final class Link implements Closeable {
         int length = said - (HEAD_BYTES - Integer.BYTES);
         int kind = head & KIND_BITS;
         Compression packed = CompressionNegotiation.ofBit(head & ~KIND_BITS);
-        if (length < 0 || length > Rpc.MAX_MESSAGE_BYTES) {
+        if (length < 0 || length > GrpcMethod.MAX_MESSAGE_BYTES) {
             throw refused(TOO_LARGE + "the frame announces " + Integer.toUnsignedString(said) + " bytes; at most "
-                    + (Rpc.MAX_MESSAGE_BYTES + HEAD_BYTES) + " are allowed");
+                    + (GrpcMethod.MAX_MESSAGE_BYTES + HEAD_BYTES) + " are allowed");
         }
         if (kind >= Kind.ALL.length || packed == null) {
             throw refused(UNSUPPORTED + "unknown frame kind " + (head & 0xff));
@@ -351,7 +351,7 @@ public final class Link implements Closeable {
 
     /**
      * Sends a frame, or leaves it to the thread that is currently sending. May block until the peer reads. The body
-     * must not exceed {@link Rpc#MAX_MESSAGE_BYTES}, or the peer closes the link, failing all calls in flight.
+     * must not exceed {@link GrpcMethod#MAX_MESSAGE_BYTES}, or the peer closes the link, failing all calls in flight.
      *
      * @return false if the link is closed and the frame was certainly not sent
      * @throws IOException if the link breaks; only a response proves that a frame arrived

@@ -79,8 +79,8 @@ public final class LinkCompression {
             throw new IOException("truncated compressed frame of " + body.length + " bytes");
         }
         int length = ByteBuffer.wrap(body).getInt();
-        long most = how == Compression.LZ4 ? (long) LZ4_MAX_RATIO * body.length : Rpc.MAX_MESSAGE_BYTES;
-        if (length < 0 || length > Math.min(most, Rpc.MAX_MESSAGE_BYTES)) {
+        long most = how == Compression.LZ4 ? (long) LZ4_MAX_RATIO * body.length : GrpcMethod.MAX_MESSAGE_BYTES;
+        if (length < 0 || length > Math.min(most, GrpcMethod.MAX_MESSAGE_BYTES)) {
             throw new IOException(
                     "a compressed frame of " + body.length + " bytes announces an invalid length of " + length);
         }

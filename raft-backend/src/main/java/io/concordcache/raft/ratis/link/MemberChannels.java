@@ -214,7 +214,7 @@ public final class MemberChannels implements AutoCloseable {
         // Otherwise a stream that is opened while serving an inbound stream would be cancelled with it.
         Context outer = Context.ROOT.attach();
         try {
-            ClientCall<ByteBuffer, ByteBuffer> call = channel(member).newCall(Rpc.STREAM, CallOptions.DEFAULT);
+            ClientCall<ByteBuffer, ByteBuffer> call = channel(member).newCall(GrpcMethod.STREAM, CallOptions.DEFAULT);
             start(call, request, headers, next, ended);
             return call;
         } finally {
@@ -281,7 +281,7 @@ public final class MemberChannels implements AutoCloseable {
         return (grpcTls == null ? builder.usePlaintext() : builder.sslContext(grpcTls))
                 .disableRetry() // each call may append an entry only once
                 .directExecutor()
-                .maxInboundMessageSize(Rpc.MAX_MESSAGE_BYTES)
+                .maxInboundMessageSize(GrpcMethod.MAX_MESSAGE_BYTES)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_ANSWER_SECONDS, TimeUnit.SECONDS)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, 1000)

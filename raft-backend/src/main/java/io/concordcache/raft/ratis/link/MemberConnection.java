@@ -95,10 +95,10 @@ final class MemberConnection {
                 new Envelope(context.clusterId.get(), request instanceof Request.Position ? addressee.id() : "");
         ByteBuffer encoded = RequestCodec.encode(context.cluster, envelope, request);
         int bytes = encoded.remaining();
-        if (bytes > Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES) {
+        if (bytes > GrpcMethod.MAX_MESSAGE_BYTES - TRACE_BYTES) {
             throw new RequestRejectedException(
                     RequestRejectedException.Reason.BATCH_TOO_LARGE,
-                    "the request has " + bytes + " bytes; the limit is " + (Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES)
+                    "the request has " + bytes + " bytes; the limit is " + (GrpcMethod.MAX_MESSAGE_BYTES - TRACE_BYTES)
                             + ": request fewer keys at a time");
         }
         Call call = new Call(ids.incrementAndGet(), request, encoded, trace, waitsForConnection);

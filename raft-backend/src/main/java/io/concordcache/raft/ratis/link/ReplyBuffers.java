@@ -44,7 +44,7 @@ public final class ReplyBuffers {
     public ReplyBuffers(BufferPool.Account account, int maxValueBytes) {
         this.account = account;
         this.maxReplyBytes = Math.min(
-                Rpc.MAX_MESSAGE_BYTES,
+                GrpcMethod.MAX_MESSAGE_BYTES,
                 Math.max(JvmHeap.maxBytes() / HEAP_DIVISOR, (long) maxValueBytes + ENVELOPE_BYTES));
     }
 

@@ -158,7 +158,7 @@ public final class RpcService {
     }
 
     /** Excludes Ratis' client and admin protocols, which are unused and must not bypass access control. */
-    private static final Set<String> SERVED = Set.of(Rpc.SERVICE, RaftServerProtocolServiceGrpc.SERVICE_NAME);
+    private static final Set<String> SERVED = Set.of(GrpcMethod.SERVICE, RaftServerProtocolServiceGrpc.SERVICE_NAME);
 
     private RpcService() {}
 
@@ -170,9 +170,9 @@ public final class RpcService {
      */
     public static GrpcServices.Customizer on(
             String cluster, Handler handler, @Nullable Tls tls, MemberAuthenticator members) {
-        ServerServiceDefinition service = ServerServiceDefinition.builder(Rpc.SERVICE)
+        ServerServiceDefinition service = ServerServiceDefinition.builder(GrpcMethod.SERVICE)
                 .addMethod(
-                        Rpc.STREAM,
+                        GrpcMethod.STREAM,
                         ServerCalls.asyncServerStreamingCall(
                                 (request, answer) -> stream(cluster, handler, request, answer)))
                 .build();
@@ -184,7 +184,7 @@ public final class RpcService {
                 .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .maxConnectionIdle(IDLE_HOURS, TimeUnit.HOURS)
                 .maxConcurrentCallsPerConnection(MAX_CALLS)
-                .maxInboundMessageSize(Rpc.MAX_MESSAGE_BYTES)
+                .maxInboundMessageSize(GrpcMethod.MAX_MESSAGE_BYTES)
                 .permitKeepAliveTime(MIN_KEEP_ALIVE_MILLIS, TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true);
     }
@@ -205,7 +205,7 @@ public final class RpcService {
             }
             String token = headers.get(TOKEN);
             PeerCertificate peer = PeerCertificate.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-            if (!service.equals(Rpc.SERVICE) && !members.mayBeMember(peer)) {
+            if (!service.equals(GrpcMethod.SERVICE) && !members.mayBeMember(peer)) {
                 return refused(call, "FORBIDDEN: the certificate of " + peer + " is not for a member");
             }
             Caller caller = new Caller(
@@ -328,8 +328,8 @@ public final class RpcService {
             long bytes = ResponseCodec.sizeBound(response);
             if (bytes == 0) {
                 ByteBuffer answer = ResponseCodec.encode(isOlderCaller ? response.legacyForm() : response);
-                if (answer.remaining() > Rpc.MAX_MESSAGE_BYTES) {
-                    return tooLarge(answer.remaining(), Rpc.MAX_MESSAGE_BYTES);
+                if (answer.remaining() > GrpcMethod.MAX_MESSAGE_BYTES) {
+                    return tooLarge(answer.remaining(), GrpcMethod.MAX_MESSAGE_BYTES);
                 }
                 release = buffers.force(answer.capacity());
                 return answer;

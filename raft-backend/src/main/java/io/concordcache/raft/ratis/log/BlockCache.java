@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class BlockCache {
-    private final LogMemory memory;
+    private final LogMemoryBudget memory;
     private final Set<Block> evictable = new LinkedHashSet<>();
     private long evictableBytes;
 
-    BlockCache(LogMemory memory) {
+    BlockCache(LogMemoryBudget memory) {
         this.memory = memory;
     }
 

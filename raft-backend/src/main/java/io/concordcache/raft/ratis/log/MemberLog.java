@@ -111,7 +111,7 @@ public final class MemberLog implements RaftLog {
 
     /** Creates an unopened log in this storage. Its metrics are registered for {@code member}. */
     public MemberLog(RaftGroupMemberId member, RaftStorage storage, Durability durability, Listener listener) {
-        this(member, storage, durability, RetainedFiles.none(), new LogMemory(MemoryBudget.unshared()), listener);
+        this(member, storage, durability, RetainedFiles.none(), new LogMemoryBudget(MemoryBudget.unshared()), listener);
     }
 
     /**
@@ -122,7 +122,7 @@ public final class MemberLog implements RaftLog {
             RaftStorage storage,
             Durability durability,
             RetainedFiles retained,
-            LogMemory memory,
+            LogMemoryBudget memory,
             Listener listener) {
         this.retained = retained;
         this.deleter = new SegmentDeleter(retained);

@@ -58,7 +58,7 @@ final class SegmentFiles {
             boolean isForced,
             @Nullable LogSyncer syncer,
             RetainedFiles retained,
-            LogMemory memory) {
+            LogMemoryBudget memory) {
         this.cache = new BlockCache(memory);
         this.directory = directory;
         this.isForced = isForced;

@@ -13,7 +13,7 @@ import io.concordcache.raft.ratis.link.MemberAuthenticator;
 import io.concordcache.raft.ratis.link.ReplyBuffers;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.ratis.link.SharedPort;
-import io.concordcache.raft.ratis.log.LogMemory;
+import io.concordcache.raft.ratis.log.LogMemoryBudget;
 import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.wire.Response;
@@ -99,7 +99,7 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
             LinkCompression compression,
             @Nullable Tls tls,
             MemberAuthenticator members,
-            LogMemory memory) {
+            LogMemoryBudget memory) {
         // Half, so that the backlog has capacity for entries that are acknowledged but not yet released.
         this.largeCalls = new LargeCallLimiter(() -> memory.inFlightLimit() / 2, LARGE_CALL_LIFETIME, LARGE_CALL_WAIT);
         this.cluster = cluster;

@@ -2,7 +2,7 @@ package io.concordcache.raft.ratis.statemachine;
 
 import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.ratis.log.LogMemory;
+import io.concordcache.raft.ratis.log.LogMemoryBudget;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -23,11 +23,11 @@ final class DecodedEntryCache {
     /** @param size 0 on the leader, where the {@link io.concordcache.raft.ratis.WriteBacklog} accounts for it */
     private record Placed(long term, Written written, long size) {}
 
-    private final LogMemory memory;
+    private final LogMemoryBudget memory;
     private final NavigableMap<Long, Placed> entries = new TreeMap<>();
     private long bytes;
 
-    DecodedEntryCache(LogMemory memory) {
+    DecodedEntryCache(LogMemoryBudget memory) {
         this.memory = memory;
     }
 
@@ -80,6 +80,6 @@ final class DecodedEntryCache {
 
     private void count(long delta) {
         bytes += delta;
-        memory.add(delta * LogMemory.COPIES_IN_FLIGHT);
+        memory.add(delta * LogMemoryBudget.COPIES_IN_FLIGHT);
     }
 }

@@ -16,16 +16,16 @@ import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.lease.ReadLeases;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
-import io.concordcache.raft.ratis.log.LogMemory;
+import io.concordcache.raft.ratis.log.LogMemoryBudget;
 import io.concordcache.raft.ratis.log.MemberLog;
 import io.concordcache.raft.ratis.log.RetainedFiles;
 import io.concordcache.raft.ratis.replication.CommitIndexAdvancer;
 import io.concordcache.raft.ratis.replication.ElectionTimeout;
 import io.concordcache.raft.ratis.replication.FollowerTracker;
 import io.concordcache.raft.ratis.storage.GroupDirectory;
-import io.concordcache.raft.ratis.storage.MembersFile;
+import io.concordcache.raft.ratis.storage.RaftConfigFileGuard;
 import io.concordcache.raft.ratis.storage.SnapshotStorage;
-import io.concordcache.raft.ratis.storage.VoteFile;
+import io.concordcache.raft.ratis.storage.VoteFileGuard;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
@@ -135,13 +135,13 @@ public final class RatisStateMachine extends BaseStateMachine {
     private final Durability durability;
     private final Duration operationTimeout;
     /** Null for a log without files. */
-    private volatile @Nullable MembersFile members;
+    private volatile @Nullable RaftConfigFileGuard members;
     /** Null for a log without files. */
     private volatile @Nullable GroupDirectory directory;
 
     private volatile RetainedFiles retained = RetainedFiles.none();
 
-    private final LogMemory logMemory;
+    private final LogMemoryBudget logMemory;
     private final NearCachePool nearCaches;
     private final DecodedEntryCache incoming;
     /** Used in log order. */
@@ -170,7 +170,7 @@ public final class RatisStateMachine extends BaseStateMachine {
             Listener listener,
             Executor writer,
             Runnable snapshotTaken) {
-        this.logMemory = new LogMemory(memory);
+        this.logMemory = new LogMemoryBudget(memory);
         this.nearCaches = memory.nearCaches();
         this.incoming = new DecodedEntryCache(logMemory);
         this.watch = watch;
@@ -196,10 +196,10 @@ public final class RatisStateMachine extends BaseStateMachine {
                                 openDirectory(raftStorage);
                             }
                             storage.init(raftStorage);
-                            VoteFile.guard(raftStorage); // before this member may vote
+                            VoteFileGuard.guard(raftStorage); // before this member may vote
                             load();
                             if (durability != Durability.MEMORY) {
-                                MembersFile kept = new MembersFile(
+                                RaftConfigFileGuard kept = new RaftConfigFileGuard(
                                         raftStorage
                                                 .getStorageDir()
                                                 .getCurrentDir()
@@ -339,7 +339,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         leases.revoke();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
-        MembersFile kept = members;
+        RaftConfigFileGuard kept = members;
         if (kept != null) {
             kept.replacing();
         }
@@ -356,7 +356,7 @@ public final class RatisStateMachine extends BaseStateMachine {
                                 // Before the next entry is applied, so that the listener learns of the gap first.
                                 listener.replaced(machine.state());
                             });
-                            MembersFile kept = members;
+                            RaftConfigFileGuard kept = members;
                             if (kept != null) {
                                 kept.replaced(snapshots.lastIndex());
                             }
@@ -378,7 +378,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto committed) {
         configuration = VoterConfiguration.of(index, committed);
-        MembersFile kept = members;
+        RaftConfigFileGuard kept = members;
         if (kept != null) {
             kept.changed(LogEntryProto.newBuilder()
                     .setTerm(term)
@@ -419,7 +419,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         return started == null || started.log().isTerminated();
     }
 
-    public LogMemory logMemory() {
+    public LogMemoryBudget logMemory() {
         return logMemory;
     }
 
@@ -666,7 +666,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     @Override
     public long takeSnapshot() {
         snapshots.announce();
-        MembersFile kept = members;
+        RaftConfigFileGuard kept = members;
         long forgettable = kept == null ? snapshots.lastIndex() : kept.purgeableIndex(snapshots.lastIndex());
         return Math.min(forgettable, components().log().followedIndex());
     }

@@ -39,7 +39,7 @@ public final class GroupDirectory {
 
     /** Makes what Ratis created or found durable, before the member votes or appends. A new group becomes private to its owner. */
     public void prepare() throws IOException {
-        if (Files.notExists(current.resolve(MembersFile.NAME))) {
+        if (Files.notExists(current.resolve(RaftConfigFileGuard.NAME))) {
             PrivateFiles.restrict(root);
         }
         Files.createDirectories(snapshots);

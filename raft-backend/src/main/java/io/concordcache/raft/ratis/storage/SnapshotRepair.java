@@ -152,7 +152,7 @@ public final class SnapshotRepair {
      * missed.
      */
     private void adoptMembers(Bytes theirs) throws IOException {
-        Path file = current.resolve(MembersFile.NAME);
+        Path file = current.resolve(RaftConfigFileGuard.NAME);
         LogEntryProto offered = LogEntryProto.parseFrom(theirs.unwrap());
         if (Files.exists(file)
                 && LogEntryProto.parseFrom(Files.readAllBytes(file)).getIndex() >= offered.getIndex()) {

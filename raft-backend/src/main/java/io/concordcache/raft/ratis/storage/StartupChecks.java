@@ -59,7 +59,7 @@ public final class StartupChecks {
 
     /** Whether the member has stored a configuration, which it does once its log has one. */
     public static boolean hasConfiguration(Path group) {
-        return Files.exists(group.resolve(RaftStorageDirectory.CURRENT_DIR_NAME).resolve(MembersFile.NAME));
+        return Files.exists(group.resolve(RaftStorageDirectory.CURRENT_DIR_NAME).resolve(RaftConfigFileGuard.NAME));
     }
 
     /** Whether a server can start there. A deleted directory is judged by its parent, because a temporary one is restored. */
@@ -142,8 +142,8 @@ public final class StartupChecks {
             return;
         }
         Path snapshots = group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
-        Path vote = current.resolve(VoteFile.NAME);
-        Path members = current.resolve(MembersFile.NAME);
+        Path vote = current.resolve(VoteFileGuard.NAME);
+        Path members = current.resolve(RaftConfigFileGuard.NAME);
         try {
             GroupDirectory.undoInterruptedInstall(group);
             boolean hasLog = !hasNoFiles(current, "log_*");
@@ -156,7 +156,7 @@ public final class StartupChecks {
             }
             if (Files.exists(vote)) {
                 refuseUnreadableVote(vote);
-                new MembersFile(current).restore(LogFiles.first(current, newest == null ? -1 : newest.index()));
+                new RaftConfigFileGuard(current).restore(LogFiles.first(current, newest == null ? -1 : newest.index()));
             }
             if (Files.exists(members) && !hasLog && !hasSnapshot) {
                 if (isListed(settings, members)) {
@@ -252,7 +252,7 @@ public final class StartupChecks {
                     newest.index());
             LogFiles.delete(current);
         }
-        new MembersFile(current).rewind(last, newest == null ? -1 : newest.index());
+        new RaftConfigFileGuard(current).rewind(last, newest == null ? -1 : newest.index());
     }
 
     private static void refuseFullDisk(Path directory) {

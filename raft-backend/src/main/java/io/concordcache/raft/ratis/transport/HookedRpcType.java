@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.transport;
 
-import io.concordcache.raft.membership.ExchangePolicy;
+import io.concordcache.raft.membership.PeerMessagePolicy;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.GrpcTls;
 import io.concordcache.raft.ratis.link.Link;
@@ -105,8 +105,8 @@ public final class HookedRpcType implements RpcType {
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
-            FollowerLog.RatisServer ratis = new FollowerLog.RatisServer(server);
-            FollowerLog log = new FollowerLog(ratis);
+            FollowerAckGuard.RatisServer ratis = new FollowerAckGuard.RatisServer(server);
+            FollowerAckGuard log = new FollowerAckGuard(ratis);
             links.serve(new LinkServer.FollowerHandler() {
                 @Override
                 public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
@@ -149,8 +149,8 @@ public final class HookedRpcType implements RpcType {
             return rpc;
         }
 
-        /** Dispatches on the argument's type, not the method name, so that no append can bypass {@link FollowerLog}. */
-        private Object receive(RaftServer server, FollowerLog log, Method method, Object[] arguments) throws Throwable {
+        /** Dispatches on the argument's type, not the method name, so that no append can bypass {@link FollowerAckGuard}. */
+        private Object receive(RaftServer server, FollowerAckGuard log, Method method, Object[] arguments) throws Throwable {
             Object request = arguments == null || arguments.length == 0 ? null : arguments[0];
             Caller caller = RpcService.CALLER.get();
             RaftRpcRequestProto ofMember = MemberAuthenticator.memberRequestHeader(request);
@@ -181,7 +181,7 @@ public final class HookedRpcType implements RpcType {
          * that member.
          */
         private void requireAddressee(RaftServer server, RaftRpcRequestProto request) throws IOException {
-            String refusal = ExchangePolicy.raftRefusal(guard.clusterId(), ClusterIdField.of(request));
+            String refusal = PeerMessagePolicy.raftRefusal(guard.clusterId(), ClusterIdField.of(request));
             if (refusal != null) {
                 throw new IOException(refusal);
             }
@@ -191,7 +191,7 @@ public final class HookedRpcType implements RpcType {
             }
         }
 
-        private CompletableFuture<AppendEntriesReplyProto> append(FollowerLog log, AppendEntriesRequestProto request)
+        private CompletableFuture<AppendEntriesReplyProto> append(FollowerAckGuard log, AppendEntriesRequestProto request)
                 throws IOException {
             hooks.appending(request);
             return log.append(request)
@@ -226,7 +226,7 @@ public final class HookedRpcType implements RpcType {
             }
         }
 
-        private InstallSnapshotReplyProto install(FollowerLog log, InstallSnapshotRequestProto chunk)
+        private InstallSnapshotReplyProto install(FollowerAckGuard log, InstallSnapshotRequestProto chunk)
                 throws IOException {
             if (chunk.getSnapshotChunk().getDone()) {
                 hooks.replacing(chunk.getSnapshotChunk().getTermIndex().getIndex());

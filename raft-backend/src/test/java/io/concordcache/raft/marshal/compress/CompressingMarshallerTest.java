@@ -38,7 +38,7 @@ class CompressingMarshallerTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LZ4", "ZSTD"})
-    void largeValuesBecomeSmallerAndAnyoneReadsThem(Compression compression) {
+    void largeValuesAreCompressedAndReadableWithAnySetting(Compression compression) {
         byte[] bytes = with(compression).marshal(TEXT);
         assertThat(bytes).hasSizeLessThan(TEXT.length() / 5);
         for (Compression reader : Compression.values()) {

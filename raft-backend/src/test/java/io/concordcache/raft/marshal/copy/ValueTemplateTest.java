@@ -77,7 +77,7 @@ class ValueTemplateTest {
     }
 
     @Test
-    void canaryAChangeShowsInTheDescription() {
+    void theDescriptionDetectsAChange() {
         Object graph = new ArrayList<>(List.of(new Frozen(new Date(1))));
         String before = describe(graph);
         changeEverything(((List<?>) graph).get(0));

@@ -84,7 +84,7 @@ class JsonMarshallerTest {
                     .usingRecursiveComparison()
                     .isEqualTo(customer);
         }
-        assertThat(RecordText.of(bytes))
+        assertThat(StoredValueFormatter.of(bytes))
                 .startsWith("{")
                 .contains("\"name\":\"Zoë\"")
                 .doesNotContain("scratch");
@@ -305,7 +305,7 @@ class JsonMarshallerTest {
 
     @ParameterizedTest
     @FieldSource("CODECS")
-    void aClassNeedsNoConstructorThatJacksonKnows(JsonCodec codec) {
+    void aClassNeedsNoJacksonConstructor(JsonCodec codec) {
         JsonMarshaller json = json(codec, Immutable.class);
         Immutable read = (Immutable) json.unmarshal(json.marshal(new Immutable("a", List.of(new Label("b")))));
         assertThat(read.name).isEqualTo("a");

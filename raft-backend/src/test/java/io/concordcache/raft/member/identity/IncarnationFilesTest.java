@@ -42,7 +42,7 @@ class IncarnationFilesTest {
     }
 
     @Test
-    void retiredDataComesBackIfTheNextIncarnationGotNone() throws IOException {
+    void retiredDataIsRestoredIfTheNextIncarnationHasNone() throws IOException {
         Path log = store(SELF, "old");
         files.retire(new LogPosition(1, 5));
         assertThat(log).doesNotExist();
@@ -93,7 +93,7 @@ class IncarnationFilesTest {
     }
 
     @Test
-    void aRecoveryThatReachedTheLogBeforeACrashCountsOnce() throws IOException {
+    void aRecoveryThatReachedTheLogBeforeACrashIsCountedOnce() throws IOException {
         IdentityFile.of(directory, SELF).recovering(4);
 
         IdentityFile.read(directory).settleRecovery(9);
@@ -103,7 +103,7 @@ class IncarnationFilesTest {
     }
 
     @Test
-    void aRecoveryThatDidNotReachTheLogNeverCounts() throws IOException {
+    void aRecoveryThatDidNotReachTheLogIsNotCounted() throws IOException {
         IdentityFile.of(directory, SELF).recovering(4);
 
         IdentityFile.read(directory).settleRecovery(4);

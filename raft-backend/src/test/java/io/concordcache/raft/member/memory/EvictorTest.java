@@ -63,7 +63,7 @@ class EvictorTest {
                     return null;
                 }
             },
-            new MemoryPressure(() -> new DataLimit(Long.MAX_VALUE / 2, Long.MAX_VALUE, ""), MemoryBudget.unshared()));
+            new EvictionDemand(() -> new DataLimit(Long.MAX_VALUE / 2, Long.MAX_VALUE, ""), MemoryBudget.unshared()));
 
     private long cache;
 

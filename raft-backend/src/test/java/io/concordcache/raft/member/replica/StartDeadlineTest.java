@@ -22,17 +22,17 @@ class StartDeadlineTest {
     }
 
     @Test
-    void aMemberWithoutDataHasTwoMinutes() {
+    void allowsTwoMinutesWithoutData() {
         assertThat(secondsUntilItPasses(true, 0, 0)).isEqualTo(120);
     }
 
     @Test
-    void aMemberThatReceivesDataHasTimeForAllOfIt() {
+    void extendsTheDeadlineForReceivedData() {
         assertThat(secondsUntilItPasses(false, 10 * MB, 4_000 * MB)).isEqualTo(120 + 40 * 60);
     }
 
     @Test
-    void aMemberThatReplaysItsLogHasTimeForIt() {
+    void extendsTheDeadlineForLogReplay() {
         bytes = 1_000 * MB;
         assertThat(secondsUntilItPasses(true, 0, bytes)).isEqualTo(120 + 10 * 60);
     }

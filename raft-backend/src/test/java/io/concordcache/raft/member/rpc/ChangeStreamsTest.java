@@ -7,7 +7,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.ratis.link.Rpc;
+import io.concordcache.raft.ratis.link.GrpcMethod;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.MemoryBudget;
@@ -64,7 +64,7 @@ class ChangeStreamsTest {
             if (full) {
                 throw new OutOfMemoryError("as told");
             }
-            assertThat(message.remaining()).isLessThan(Rpc.MAX_MESSAGE_BYTES);
+            assertThat(message.remaining()).isLessThan(GrpcMethod.MAX_MESSAGE_BYTES);
             messages.add((Response.Changes) ResponseCodec.decode(message));
             ready &= !stallsAfterMessage;
         }

@@ -39,6 +39,6 @@ class LinkFuzzTest {
     /** A few bytes may expand to a whole frame, which is slow. */
     @Example
     void bodiesOfZstandard() throws Exception {
-        bodies(Compression.ZSTD, Rpc.MAX_MESSAGE_BYTES + 100_000, 20);
+        bodies(Compression.ZSTD, GrpcMethod.MAX_MESSAGE_BYTES + 100_000, 20);
     }
 }

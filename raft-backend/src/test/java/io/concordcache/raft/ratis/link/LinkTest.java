@@ -259,7 +259,7 @@ class LinkTest {
         ByteBuffer packed = new LinkCompression(Compression.ZSTD).compress(Compression.ZSTD, text(50));
         byte[] good = Arrays.copyOf(packed.array(), packed.remaining());
         assertThat(framesRead(new Raw(CALL | 0x40, good))).isEqualTo(1);
-        for (int length : new int[] {-1, Rpc.MAX_MESSAGE_BYTES + 1, Integer.MAX_VALUE, 0, 7}) {
+        for (int length : new int[] {-1, GrpcMethod.MAX_MESSAGE_BYTES + 1, Integer.MAX_VALUE, 0, 7}) {
             byte[] bad = good.clone();
             ByteBuffer.wrap(bad).putInt(length);
             assertThat(framesRead(new Raw(CALL | 0x40, bad))).isZero();
@@ -332,7 +332,7 @@ class LinkTest {
     }
 
     @Test
-    void aPortWhereNobodyListensIsAnError() throws Exception {
+    void connectingToAClosedPortFails() throws Exception {
         InetSocketAddress nobody = address();
         listener.close();
         assertThatThrownBy(() -> Link.connect(nobody, "from", timer, LinkCompression.OFF, null, new Seen()))

@@ -582,7 +582,7 @@ class MemberLogTest {
     @ValueSource(ints = {1_000, 100_000, 3_000_000})
     void cachesNoMoreThanItsShareOfTheBudget(int bytes) throws Exception {
         MemoryBudget budget = MemoryBudget.ofMember(MemoryLimit.ofBytes(100 << 20));
-        LogMemory memory = new LogMemory(budget);
+        LogMemoryBudget memory = new LogMemoryBudget(budget);
         long limit = memory.cacheLimit() + Math.max(bytes, Block.MAX_BYTES) + 4096;
         List<LogEntryProto> all = LongStream.range(0, 12_000_000 / bytes)
                 .mapToObj(index -> entry(1, index, bytes))
@@ -608,7 +608,7 @@ class MemberLogTest {
 
     @Test
     void anEntryThatIsCorruptedInItsFileIsNotServed() throws Exception {
-        LogMemory memory = new LogMemory(MemoryBudget.ofMember(MemoryLimit.ofBytes(100 << 20)));
+        LogMemoryBudget memory = new LogMemoryBudget(MemoryBudget.ofMember(MemoryLimit.ofBytes(100 << 20)));
         try (MemberLog log = new MemberLog(MEMBER, storage(), Durability.DISK, RetainedFiles.none(), memory, heard)) {
             log.open(-1, configuration -> {});
             appendLarge(log, 0, 29);
@@ -624,7 +624,7 @@ class MemberLogTest {
 
     /** A gap between the files would fail the next start. */
     @Test
-    void aFileThatCouldNotBeDeletedGoesFirstInTheNextPurge() throws Exception {
+    void anUndeletedFileIsRetriedFirstInTheNextPurge() throws Exception {
         try (MemberLog log = open(Durability.DISK, -1)) {
             appendLarge(log, 0, 59);
             Path oldest = oldestFile();
@@ -643,7 +643,7 @@ class MemberLogTest {
     @Test
     void aPurgeDoesNotWaitForTheDisk() throws Exception {
         RetainedFiles retained = RetainedFiles.none();
-        LogMemory memory = new LogMemory(MemoryBudget.unshared());
+        LogMemoryBudget memory = new LogMemoryBudget(MemoryBudget.unshared());
         try (MemberLog log = new MemberLog(MEMBER, storage(), Durability.DISK, retained, memory, heard)) {
             log.open(-1, configuration -> {});
             appendLarge(log, 0, 29);

@@ -7,7 +7,7 @@ import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberAuthenticator;
 import io.concordcache.raft.ratis.link.ReplyBuffers;
 import io.concordcache.raft.ratis.link.RpcService;
-import io.concordcache.raft.ratis.log.LogMemory;
+import io.concordcache.raft.ratis.log.LogMemoryBudget;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.MemoryBudget;
 import java.io.IOException;
@@ -85,7 +85,7 @@ class LinkServerTest {
                         LinkCompression.OFF,
                         null,
                         MemberAuthenticator.none(),
-                        new LogMemory(MemoryBudget.unshared()));
+                        new LogMemoryBudget(MemoryBudget.unshared()));
                 ServerSocketChannel listener =
                         ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
             server.serve(new Failing(ending));

@@ -3,7 +3,7 @@ package io.concordcache.raft.ratis.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.ratis.log.LogMemory;
+import io.concordcache.raft.ratis.log.LogMemoryBudget;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.MemoryLimit;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -13,7 +13,7 @@ class DecodedEntryCacheTest {
     private static final LogEntry ENTRY = LogEntry.registration(1);
 
     private final MemoryBudget budget = MemoryBudget.ofMember(MemoryLimit.ofBytes(100 << 20));
-    private final DecodedEntryCache incoming = new DecodedEntryCache(new LogMemory(budget));
+    private final DecodedEntryCache incoming = new DecodedEntryCache(new LogMemoryBudget(budget));
 
     @Test
     void aFollowerThatLagsKeepsOnlyWhatFitsItsBudget() {

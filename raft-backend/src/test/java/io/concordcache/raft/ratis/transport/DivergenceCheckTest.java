@@ -93,7 +93,7 @@ class DivergenceCheckTest {
     }
 
     @Test
-    void aShorterLogShowsInTheFirstEntryOfTheNewTerm() {
+    void aShorterLogConflictsAtTheFirstEntryOfTheNewTerm() {
         DivergenceCheck compacted = follower(List.of(1, 1, 1, 1, 1), 5);
         assertThat(compacted.conflictIn(append(List.of(1, 1, 2), 2, 3))).isEqualTo(TermIndex.valueOf(2, 2));
     }

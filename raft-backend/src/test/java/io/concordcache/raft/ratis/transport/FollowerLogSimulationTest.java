@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Two members alternate as leader, and a third follows: a {@link ModelFollower} behind a {@link FollowerLog}. An entry
+ * Two members alternate as leader, and a third follows: a {@link ModelFollower} behind a {@link FollowerAckGuard}. An entry
  * that both the leader and the follower have is committed, and must stay on the follower's disk.
  */
 @Timeout(120)
@@ -175,7 +175,7 @@ class FollowerLogSimulationTest {
     @ParameterizedTest
     @EnumSource
     void committedEntriesStayOnTheFollowersDisk(Disk disk) {
-        assertThat(broken(follower -> new FollowerLog(follower)::append, disk)).isEmpty();
+        assertThat(broken(follower -> new FollowerAckGuard(follower)::append, disk)).isEmpty();
     }
 
     /**

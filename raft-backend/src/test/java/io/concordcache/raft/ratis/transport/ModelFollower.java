@@ -18,7 +18,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
  * separate steps, caches an entry before writing it, and acknowledges a cached entry immediately. An entry is
  * represented by its term; the first has index 1.
  */
-final class ModelFollower implements FollowerLog.Server {
+final class ModelFollower implements FollowerAckGuard.Server {
     /** A disk operation: writes an entry, or truncates the log at an index. */
     private record Task(int index, long term, boolean cuts, CompletableFuture<Void> done) {}
 

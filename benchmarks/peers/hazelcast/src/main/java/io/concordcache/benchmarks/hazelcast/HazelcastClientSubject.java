@@ -7,9 +7,9 @@ import com.hazelcast.config.CacheConfig;
 import com.hazelcast.config.EvictionPolicy;
 import com.hazelcast.config.InMemoryFormat;
 import com.hazelcast.config.NearCacheConfig;
-import io.concordcache.benchmarks.member.Entries;
-import io.concordcache.benchmarks.member.JCacheEntries;
-import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.CacheAdapter;
+import io.concordcache.benchmarks.member.JCacheAdapter;
+import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
 import java.util.Objects;
@@ -27,10 +27,10 @@ public final class HazelcastClientSubject implements Subject {
     private int backups;
 
     @Override
-    public void start(Seat seat) {
+    public void start(NodeAssignment seat) {
         ClientConfig config = new ClientConfig().setClusterName(HazelcastSubject.CLUSTER);
         config.setProperty("hazelcast.logging.type", "none");
-        seat.ports().forEach(port -> config.getNetworkConfig().addAddress(Seat.HOST + ":" + port));
+        seat.ports().forEach(port -> config.getNetworkConfig().addAddress(NodeAssignment.HOST + ":" + port));
         if (Boolean.getBoolean("benchmarks.near")) {
             for (ValueType type : ValueType.values()) {
                 config.addNearCacheConfig(
@@ -47,10 +47,10 @@ public final class HazelcastClientSubject implements Subject {
     }
 
     @Override
-    public Entries open(ValueType type) {
+    public CacheAdapter open(ValueType type) {
         CacheManager started = Objects.requireNonNull(manager, "not started");
         Cache<String, ?> known = started.getCache(type.name());
-        return new JCacheEntries(
+        return new JCacheAdapter(
                 known == null ? started.createCache(type.name(), config(type.name(), type.javaType())) : known);
     }
 

@@ -8,10 +8,10 @@ import com.hazelcast.config.EvictionPolicy;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
-import io.concordcache.benchmarks.member.Entries;
-import io.concordcache.benchmarks.member.JCacheEntries;
+import io.concordcache.benchmarks.member.CacheAdapter;
+import io.concordcache.benchmarks.member.JCacheAdapter;
 import io.concordcache.benchmarks.member.JCacheSubject;
-import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.ValueType;
 import java.time.Duration;
 import java.util.Objects;
@@ -32,24 +32,24 @@ public final class HazelcastSubject implements JCacheSubject {
     private int backups;
 
     @Override
-    public void start(Seat seat) {
+    public void start(NodeAssignment seat) {
         var unused = start(seat, new Config());
     }
 
     /** Starts a member, adding the cluster settings to the given configuration. */
-    public HazelcastInstance start(Seat seat, Config config) {
+    public HazelcastInstance start(NodeAssignment seat, Config config) {
         config.setClusterName(CLUSTER);
         config.setProperty("hazelcast.logging.type", "none")
                 .setProperty("hazelcast.phone.home.enabled", "false")
                 .setProperty("hazelcast.shutdownhook.enabled", "false")
                 .setProperty("hazelcast.initial.min.cluster.size", String.valueOf(seat.members()));
         config.getNetworkConfig().setPort(seat.port()).setPortAutoIncrement(false);
-        config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface(Seat.HOST);
+        config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface(NodeAssignment.HOST);
         JoinConfig join = config.getNetworkConfig().getJoin();
         join.getAutoDetectionConfig().setEnabled(false);
         join.getMulticastConfig().setEnabled(false);
         join.getTcpIpConfig().setEnabled(true);
-        seat.ports().forEach(port -> join.getTcpIpConfig().addMember(Seat.HOST + ":" + port));
+        seat.ports().forEach(port -> join.getTcpIpConfig().addMember(NodeAssignment.HOST + ":" + port));
         backups = Math.min(2, seat.members() - 1);
         HazelcastInstance started = Hazelcast.newHazelcastInstance(config);
         instance = started;
@@ -65,13 +65,13 @@ public final class HazelcastSubject implements JCacheSubject {
     }
 
     @Override
-    public Entries open(ValueType type) {
+    public CacheAdapter open(ValueType type) {
         HazelcastInstance started = Objects.requireNonNull(instance, "not started");
         CacheSimpleConfig cache = new CacheSimpleConfig(type.name()).setBackupCount(backups);
         // Hazelcast requires a size bound and an eviction policy; this bound is never reached
         cache.getEvictionConfig().setSize(Integer.MAX_VALUE).setEvictionPolicy(EvictionPolicy.LRU);
         started.getConfig().addCacheConfig(cache); // the same on each member
-        return new JCacheEntries(started.getCacheManager().getCache(type.name()));
+        return new JCacheAdapter(started.getCacheManager().getCache(type.name()));
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.concordcache.benchmarks.ignite;
 
-import io.concordcache.benchmarks.member.Entries;
-import io.concordcache.benchmarks.member.JCacheEntries;
-import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.CacheAdapter;
+import io.concordcache.benchmarks.member.JCacheAdapter;
+import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
 import java.time.Duration;
@@ -27,18 +27,18 @@ public final class IgniteSubject implements Subject {
     private @Nullable Ignite ignite;
 
     @Override
-    public void start(Seat seat) {
+    public void start(NodeAssignment seat) {
         System.setProperty("IGNITE_QUIET", "true");
         System.setProperty("IGNITE_NO_ASCII", "true");
         System.setProperty("IGNITE_UPDATE_NOTIFIER", "false");
         TcpDiscoverySpi discovery = new TcpDiscoverySpi();
-        discovery.setLocalAddress(Seat.HOST).setLocalPort(seat.port()).setLocalPortRange(0);
+        discovery.setLocalAddress(NodeAssignment.HOST).setLocalPort(seat.port()).setLocalPortRange(0);
         discovery.setIpFinder(new TcpDiscoveryVmIpFinder()
                 .setAddresses(seat.ports().stream()
-                        .map(port -> Seat.HOST + ":" + port)
+                        .map(port -> NodeAssignment.HOST + ":" + port)
                         .toList()));
         TcpCommunicationSpi communication = new TcpCommunicationSpi();
-        communication.setLocalAddress(Seat.HOST);
+        communication.setLocalAddress(NodeAssignment.HOST);
         communication.setLocalPort(seat.morePorts().get(seat.number()));
         communication.setLocalPortRange(0);
         IgniteConfiguration configuration = new IgniteConfiguration()
@@ -46,7 +46,7 @@ public final class IgniteSubject implements Subject {
                 .setConsistentId("m" + seat.number())
                 .setWorkDirectory(seat.directory().toString())
                 .setGridLogger(new NullLogger())
-                .setLocalHost(Seat.HOST)
+                .setLocalHost(NodeAssignment.HOST)
                 .setDiscoverySpi(discovery)
                 .setCommunicationSpi(communication)
                 .setMetricsLogFrequency(0);
@@ -64,8 +64,8 @@ public final class IgniteSubject implements Subject {
     }
 
     @Override
-    public Entries open(ValueType type) {
-        return new JCacheEntries(Objects.requireNonNull(ignite, "not started")
+    public CacheAdapter open(ValueType type) {
+        return new JCacheAdapter(Objects.requireNonNull(ignite, "not started")
                 .getOrCreateCache(new CacheConfiguration<String, Object>(type.name())
                         .setCacheMode(CacheMode.REPLICATED)
                         .setWriteSynchronizationMode(CacheWriteSynchronizationMode.FULL_SYNC)));

@@ -1,8 +1,8 @@
 package io.concordcache.benchmarks.infinispan;
 
-import io.concordcache.benchmarks.member.Entries;
+import io.concordcache.benchmarks.member.CacheAdapter;
 import io.concordcache.benchmarks.member.JCacheSubject;
-import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.ValueType;
 import java.net.URI;
 import java.util.ArrayList;
@@ -35,12 +35,12 @@ public final class InfinispanSubject implements JCacheSubject {
     private @Nullable DefaultCacheManager manager;
 
     @Override
-    public void start(Seat seat) {
-        System.setProperty("jgroups.bind.address", Seat.HOST);
+    public void start(NodeAssignment seat) {
+        System.setProperty("jgroups.bind.address", NodeAssignment.HOST);
         System.setProperty("jgroups.bind.port", String.valueOf(seat.port()));
         System.setProperty(
                 "benchmarks.hosts",
-                seat.ports().stream().map(port -> Seat.HOST + "[" + port + "]").collect(Collectors.joining(",")));
+                seat.ports().stream().map(port -> NodeAssignment.HOST + "[" + port + "]").collect(Collectors.joining(",")));
         GlobalConfigurationBuilder global = GlobalConfigurationBuilder.defaultClusteredBuilder();
         global.transport()
                 .defaultTransport()
@@ -63,7 +63,7 @@ public final class InfinispanSubject implements JCacheSubject {
     }
 
     @Override
-    public Entries open(ValueType type) {
+    public CacheAdapter open(ValueType type) {
         return new Replicated(Objects.requireNonNull(manager, "not started").getCache(type.name()));
     }
 
@@ -77,7 +77,7 @@ public final class InfinispanSubject implements JCacheSubject {
         return new JCache<>(started.<String, String>getCache(name).getAdvancedCache(), jcache, adapter);
     }
 
-    private record Replicated(Cache<String, Object> cache) implements Entries {
+    private record Replicated(Cache<String, Object> cache) implements CacheAdapter {
         @Override
         public @Nullable Object get(String key) {
             return cache.get(key);

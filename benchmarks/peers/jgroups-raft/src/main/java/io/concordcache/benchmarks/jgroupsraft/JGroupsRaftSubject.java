@@ -1,7 +1,7 @@
 package io.concordcache.benchmarks.jgroupsraft;
 
-import io.concordcache.benchmarks.member.Entries;
-import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.CacheAdapter;
+import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
 import java.time.Duration;
@@ -23,11 +23,11 @@ public final class JGroupsRaftSubject implements Subject {
     private @Nullable RAFT raft;
 
     @Override
-    public void start(Seat seat) throws Exception {
+    public void start(NodeAssignment seat) throws Exception {
         System.setProperty("jgroups.bind.port", String.valueOf(seat.port()));
         System.setProperty(
                 "benchmarks.hosts",
-                seat.ports().stream().map(port -> Seat.HOST + "[" + port + "]").collect(Collectors.joining(",")));
+                seat.ports().stream().map(port -> NodeAssignment.HOST + "[" + port + "]").collect(Collectors.joining(",")));
         System.setProperty(
                 "benchmarks.members",
                 IntStream.range(0, seat.members()).mapToObj(i -> "m" + i).collect(Collectors.joining(",")));
@@ -50,7 +50,7 @@ public final class JGroupsRaftSubject implements Subject {
     }
 
     @Override
-    public Entries open(ValueType type) {
+    public CacheAdapter open(ValueType type) {
         return new Replicated(Objects.requireNonNull(map, "not started"), type == ValueType.STRING ? "" : type.name());
     }
 
@@ -60,7 +60,7 @@ public final class JGroupsRaftSubject implements Subject {
     }
 
     /** There is only one map, so keys for other value types get a prefix. */
-    private record Replicated(ReplicatedStateMachine<String, Object> map, String prefix) implements Entries {
+    private record Replicated(ReplicatedStateMachine<String, Object> map, String prefix) implements CacheAdapter {
         @Override
         public @Nullable Object get(String key) throws Exception {
             return map.get(prefix + key);

@@ -1,7 +1,7 @@
 package io.concordcache.benchmarks.redisson;
 
-import io.concordcache.benchmarks.member.Entries;
-import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.CacheAdapter;
+import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
 import java.io.IOException;
@@ -26,7 +26,7 @@ public final class RedissonSubject implements Subject {
     private @Nullable RedissonClient client;
 
     @Override
-    public void start(Seat seat) throws IOException {
+    public void start(NodeAssignment seat) throws IOException {
         int port = seat.ports().get(0);
         if (seat.number() == 0) {
             server = new ProcessBuilder(
@@ -34,7 +34,7 @@ public final class RedissonSubject implements Subject {
                             "--port",
                             String.valueOf(port),
                             "--bind",
-                            Seat.HOST,
+                            NodeAssignment.HOST,
                             "--save",
                             "",
                             "--appendonly",
@@ -47,7 +47,7 @@ public final class RedissonSubject implements Subject {
         }
         awaitServer(port);
         Config config = new Config();
-        config.useSingleServer().setAddress("redis://" + Seat.HOST + ":" + port);
+        config.useSingleServer().setAddress("redis://" + NodeAssignment.HOST + ":" + port);
         client = Redisson.create(config);
     }
 
@@ -71,7 +71,7 @@ public final class RedissonSubject implements Subject {
     }
 
     @Override
-    public Entries open(ValueType type) {
+    public CacheAdapter open(ValueType type) {
         return new Remote(Objects.requireNonNull(client, "not started").getMap(type.name()));
     }
 
@@ -82,7 +82,7 @@ public final class RedissonSubject implements Subject {
         }
     }
 
-    private record Remote(RMap<String, Object> map) implements Entries {
+    private record Remote(RMap<String, Object> map) implements CacheAdapter {
         @Override
         public @Nullable Object get(String key) {
             return map.get(key);

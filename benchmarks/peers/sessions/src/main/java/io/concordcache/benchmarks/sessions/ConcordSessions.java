@@ -1,8 +1,8 @@
 package io.concordcache.benchmarks.sessions;
 
 import io.concordcache.benchmarks.concord.ConcordSubject;
-import io.concordcache.benchmarks.member.Entries;
-import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.CacheAdapter;
+import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.jcache.ConcordCacheManager;
@@ -17,10 +17,10 @@ import org.springframework.session.hazelcast.HazelcastIndexedSessionRepository;
 /** The session repository that Concord's starter creates. */
 public final class ConcordSessions implements Subject {
     private final ConcordSubject member = new ConcordSubject();
-    private @Nullable Entries sessions;
+    private @Nullable CacheAdapter sessions;
 
     @Override
-    public void start(Seat seat) {
+    public void start(NodeAssignment seat) {
         member.start(seat);
         // Hide Hazelcast's repository, which would take precedence.
         Thread.currentThread().setContextClassLoader(new FilteredClassLoader(HazelcastIndexedSessionRepository.class));
@@ -29,11 +29,11 @@ public final class ConcordSessions implements Subject {
         context.register(ConcordSessionAutoConfiguration.class);
         context.refresh();
         ConcordSessionRepository repository = context.getBean(ConcordSessionRepository.class);
-        sessions = new SessionEntries<>(repository, repository::setSessionIdGenerator);
+        sessions = new SessionCacheAdapter<>(repository, repository::setSessionIdGenerator);
     }
 
     @Override
-    public Entries open(ValueType type) {
+    public CacheAdapter open(ValueType type) {
         return Objects.requireNonNull(sessions, "not started");
     }
 

@@ -3,8 +3,8 @@ package io.concordcache.benchmarks.sessions;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.SerializerConfig;
 import io.concordcache.benchmarks.hazelcast.HazelcastSubject;
-import io.concordcache.benchmarks.member.Entries;
-import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.CacheAdapter;
+import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
 import java.util.Objects;
@@ -15,10 +15,10 @@ import org.springframework.session.hazelcast.HazelcastSessionSerializer;
 
 /** Spring Session's repository for Hazelcast, with its own serializer, and each session on all members. */
 public final class HazelcastSessions implements Subject {
-    private @Nullable Entries sessions;
+    private @Nullable CacheAdapter sessions;
 
     @Override
-    public void start(Seat seat) {
+    public void start(NodeAssignment seat) {
         Config config = new Config();
         config.getMapConfig(HazelcastIndexedSessionRepository.DEFAULT_SESSION_MAP_NAME)
                 .setBackupCount(seat.members() - 1);
@@ -29,11 +29,11 @@ public final class HazelcastSessions implements Subject {
         HazelcastIndexedSessionRepository repository =
                 new HazelcastIndexedSessionRepository(new HazelcastSubject().start(seat, config));
         repository.afterPropertiesSet();
-        sessions = new SessionEntries<>(repository, repository::setSessionIdGenerator);
+        sessions = new SessionCacheAdapter<>(repository, repository::setSessionIdGenerator);
     }
 
     @Override
-    public Entries open(ValueType type) {
+    public CacheAdapter open(ValueType type) {
         return Objects.requireNonNull(sessions, "not started");
     }
 }

@@ -1,7 +1,7 @@
 package io.concordcache.benchmarks.sessions;
 
-import io.concordcache.benchmarks.member.Entries;
-import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.CacheAdapter;
+import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
 import java.util.Objects;
@@ -11,16 +11,16 @@ import org.springframework.session.MapSessionRepository;
 
 /** Spring Session's single-JVM {@code MapSessionRepository}. */
 public final class MapSessions implements Subject {
-    private @Nullable Entries sessions;
+    private @Nullable CacheAdapter sessions;
 
     @Override
-    public void start(Seat seat) {
+    public void start(NodeAssignment seat) {
         MapSessionRepository repository = new MapSessionRepository(new ConcurrentHashMap<>());
-        sessions = new SessionEntries<>(repository, repository::setSessionIdGenerator);
+        sessions = new SessionCacheAdapter<>(repository, repository::setSessionIdGenerator);
     }
 
     @Override
-    public Entries open(ValueType type) {
+    public CacheAdapter open(ValueType type) {
         return Objects.requireNonNull(sessions, "not started");
     }
 }

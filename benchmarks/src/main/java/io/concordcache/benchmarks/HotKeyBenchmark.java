@@ -1,0 +1,88 @@
+package io.concordcache.benchmarks;
+
+import io.concordcache.benchmarks.FigureTable.Figure;
+import io.concordcache.benchmarks.FigureTable.Unit;
+import io.concordcache.benchmarks.member.WorkloadResult;
+import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.benchmarks.member.OperationType;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Measures contention on one Bucket4j bucket from which all threads of three members take tokens. All systems run at
+ * the same time and are measured in turn.
+ */
+final class HotKeyBenchmark {
+    private static final int MEMBERS = 3;
+    private static final List<WorkloadStep> STEPS =
+            List.of(take(OperationType.TAKE, 1), take(OperationType.TAKE, 4), take(OperationType.TAKE, 16), take(OperationType.TAKE_TOGETHER, 4));
+    private static final int ROUNDS = 5;
+
+    private final LaunchConfigFactory launcher;
+    private final List<SystemUnderTest> systems;
+    private final double seconds;
+    private final Consumer<String> progress;
+
+    HotKeyBenchmark(LaunchConfigFactory launcher, List<SystemUnderTest> systems, double seconds, Consumer<String> progress) {
+        this.launcher = launcher;
+        this.systems = systems;
+        this.seconds = seconds;
+        this.progress = progress;
+    }
+
+    List<Figure> run() throws BenchmarkFailedException, InterruptedException {
+        List<ProcessCluster> clusters = new ArrayList<>();
+        try {
+            for (SystemUnderTest system : systems) {
+                clusters.add(ProcessCluster.start(launcher, system, MEMBERS, "1g"));
+            }
+            for (ProcessCluster cluster : clusters) {
+                double warmUp = WarmUp.run(cluster, WorkloadLocation.ALL, STEPS);
+                for (WorkloadStep step : STEPS) { // sustained load runs different code, because read leases expire
+                    cluster.run(WorkloadLocation.ALL, step.task(seconds));
+                }
+                progress.accept(
+                        "%s is warm after %.0f s".formatted(cluster.candidate().title(), warmUp));
+            }
+            List<Figure> all = new ArrayList<>();
+            for (WorkloadStep step : STEPS) {
+                all.addAll(measure(clusters, step));
+            }
+            return all;
+        } finally {
+            clusters.forEach(ProcessCluster::close);
+        }
+    }
+
+    private static WorkloadStep take(OperationType work, int threads) {
+        return new WorkloadStep(work, ValueType.BYTES, WorkloadStep.VALUE_BYTES, threads, WorkloadStep.Where.ALL);
+    }
+
+    private List<Figure> measure(List<ProcessCluster> clusters, WorkloadStep step) throws BenchmarkFailedException, InterruptedException {
+        String row = step.threads() + (step.threads() == 1 ? " thread" : " threads") + " on each member"
+                + (step.work() == OperationType.TAKE ? "" : ", `Optimizations.batching()`");
+        Map<String, WorkloadResult> sums = new LinkedHashMap<>();
+        for (int round = 1; round <= ROUNDS; round++) {
+            for (ProcessCluster cluster : clusters) {
+                WorkloadResult done = cluster.run(WorkloadLocation.ALL, step.task(seconds));
+                sums.merge(cluster.candidate().title(), done, WorkloadResult::then);
+                progress.accept("%s, %s: %s".formatted(cluster.candidate().title(), row, said(done)));
+            }
+        }
+        List<Figure> figures = new ArrayList<>();
+        sums.forEach((title, sum) -> {
+            figures.add(new Figure(row, title, sum.perSecond(), Unit.PER_SECOND));
+            figures.add(new Figure(row, title + ", median", sum.at(50), Unit.NANOSECONDS));
+            figures.add(new Figure(row, title + ", p99", sum.at(99), Unit.NANOSECONDS));
+        });
+        return figures;
+    }
+
+    private static String said(WorkloadResult done) {
+        return "%s, median %s, p99 %s"
+                .formatted(FigureFormatter.rate(done.perSecond()), FigureFormatter.time(done.at(50)), FigureFormatter.time(done.at(99)));
+    }
+}

@@ -1,0 +1,99 @@
+package io.concordcache.benchmarks;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Builds the JVM configuration for each system. The class path is either the driver's or the one that the build wrote
+ * for a module.
+ *
+ * @param peers the directory of the peer modules
+ * @param cores the cores for each JVM of a cluster
+ */
+record LaunchConfigFactory(Path peers, CpuAffinity cores) {
+    private static final String HEAP = "1g";
+
+    /** The JVM options that {@code bin/concord} uses for a server. */
+    private static final List<String> SERVER_OPTIONS = List.of(
+            "-XX:MaxGCPauseMillis=50",
+            "-XX:+UnlockExperimentalVMOptions",
+            "-XX:G1NewSizePercent=1",
+            "-XX:G1MixedGCCountTarget=32");
+
+    /** Configures an embedded member, with additional JVM arguments. */
+    NodeProcess.Launch member(SystemUnderTest candidate, String heap, List<String> more) throws BenchmarkFailedException {
+        List<String> arguments =
+                Stream.concat(candidate.jvmArguments().stream(), more.stream()).toList();
+        return new NodeProcess.Launch(candidate.subject(), classPath(candidate), arguments, heap, cores);
+    }
+
+    /** Configures a standalone server. For Concord this uses the server module. */
+    NodeProcess.Launch server(SystemUnderTest candidate) throws BenchmarkFailedException {
+        return server(candidate, HEAP);
+    }
+
+    /** Like {@link #server(Candidate)}, with the given {@code -Xmx} value. */
+    NodeProcess.Launch server(SystemUnderTest candidate, String heap) throws BenchmarkFailedException {
+        if (candidate != SystemUnderTest.CONCORD) {
+            return member(candidate, heap, List.of());
+        }
+        String classPath = peers.resolveSibling("target").resolve("classes")
+                + File.pathSeparator
+                + built("Concord's server", peers.resolve("../../server"));
+        return new NodeProcess.Launch(candidate.server(), classPath, SERVER_OPTIONS, heap, cores);
+    }
+
+    /** Configures a client application. */
+    NodeProcess.Launch client(SystemUnderTest candidate) throws BenchmarkFailedException {
+        return new NodeProcess.Launch(candidate.client(), classPath(candidate), candidate.jvmArguments(), HEAP, cores);
+    }
+
+    /** Configures a member that stores Spring Session sessions, using an adapter from the sessions module. */
+    NodeProcess.Launch sessions(SystemUnderTest candidate, String adapter) throws BenchmarkFailedException {
+        return new NodeProcess.Launch(
+                "io.concordcache.benchmarks.sessions." + adapter,
+                built("Spring Session", peers.resolve("sessions")),
+                candidate.jvmArguments(),
+                HEAP,
+                cores);
+    }
+
+    private String classPath(SystemUnderTest candidate) throws BenchmarkFailedException {
+        return candidate.module().isEmpty()
+                ? System.getProperty("java.class.path")
+                : built(candidate.title(), peers.resolve(candidate.module()));
+    }
+
+    private static String built(String title, Path module) throws BenchmarkFailedException {
+        Path target = module.resolve("target").normalize();
+        Path file = target.resolve("class-path");
+        if (!Files.exists(file)) {
+            throw new BenchmarkFailedException(title + " is not built: there is no " + file);
+        }
+        try {
+            return target.resolve("classes")
+                    + File.pathSeparator
+                    + Files.readString(file).strip();
+        } catch (IOException e) {
+            throw new BenchmarkFailedException("cannot read " + file + ": " + e.getMessage());
+        }
+    }
+
+    /** Returns the version in the system's jar name, or an empty string. */
+    String version(SystemUnderTest candidate) {
+        try {
+            Matcher version = Pattern.compile(
+                            "[/\\\\]" + Pattern.quote(candidate.artifact()) + "([0-9][^/\\\\]*?)\\.jar")
+                    .matcher(classPath(candidate));
+            return version.find() ? version.group(1) : "";
+        } catch (BenchmarkFailedException e) {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,289 @@
+package io.concordcache.benchmarks;
+
+import io.concordcache.benchmarks.concord.ConcordClientSubject;
+import io.concordcache.benchmarks.concord.ConcordServerSubject;
+import io.concordcache.benchmarks.concord.ConcordSubject;
+import io.concordcache.benchmarks.local.LocalSubject;
+import io.concordcache.benchmarks.local.MapSubject;
+import io.concordcache.benchmarks.member.Subject;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A system under test. */
+public enum SystemUnderTest {
+    CONCORD(
+            "concord",
+            "Concord",
+            ConcordSubject.class.getName(),
+            "",
+            "concord-jcache-provider-",
+            Kind.RAFT,
+            Reads.LATEST,
+            "JCache, linearizable; durability disk in clusters, memory on a single node"),
+    HAZELCAST(
+            "hazelcast",
+            "Hazelcast",
+            "io.concordcache.benchmarks.hazelcast.HazelcastSubject",
+            "hazelcast",
+            "hazelcast-",
+            Kind.CLUSTER,
+            Reads.LATEST,
+            "ICache (JCache), 2 synchronous backups, gets from the owner of the key"),
+    INFINISPAN(
+            "infinispan",
+            "Infinispan",
+            "io.concordcache.benchmarks.infinispan.InfinispanSubject",
+            "infinispan",
+            "infinispan-core-",
+            Kind.CLUSTER,
+            Reads.REPLICA,
+            "REPL_SYNC, gets by reference from the local replica"),
+    JGROUPS_RAFT(
+            "jgroups-raft",
+            "jgroups-raft",
+            "io.concordcache.benchmarks.jgroupsraft.JGroupsRaftSubject",
+            "jgroups-raft",
+            "jgroups-raft-",
+            Kind.RAFT,
+            Reads.LATEST,
+            "ReplicatedStateMachine, log in memory, linearizable gets; it has no putAll"),
+    IGNITE(
+            "ignite",
+            "Ignite",
+            "io.concordcache.benchmarks.ignite.IgniteSubject",
+            "ignite",
+            "ignite-core-",
+            Kind.CLUSTER,
+            Reads.REPLICA,
+            "REPLICATED, FULL_SYNC, ATOMIC, gets from the local replica, data outside of the heap"),
+    REDISSON(
+            "redisson",
+            "Redisson",
+            "io.concordcache.benchmarks.redisson.RedissonSubject",
+            "redisson",
+            "redisson-",
+            Kind.CLUSTER,
+            Reads.LATEST,
+            "a client in each JVM, one redis-server without replicas or disk"),
+    CAFFEINE(
+            "caffeine",
+            "Caffeine by value",
+            LocalSubject.Caffeine.class.getName(),
+            "",
+            "caffeine-",
+            Kind.LOCAL,
+            Reads.LATEST,
+            "single-JVM JCache, store by value"),
+    CAFFEINE_REFERENCE(
+            "caffeine-reference",
+            "Caffeine by reference",
+            LocalSubject.CaffeineByReference.class.getName(),
+            "",
+            "caffeine-",
+            Kind.LOCAL,
+            Reads.LATEST,
+            "single-JVM JCache, store by reference"),
+    EHCACHE(
+            "ehcache",
+            "Ehcache by value",
+            LocalSubject.Ehcache.class.getName(),
+            "",
+            "ehcache-",
+            Kind.LOCAL,
+            Reads.LATEST,
+            "single-JVM JCache, store by value"),
+    CACHE2K(
+            "cache2k",
+            "cache2k by value",
+            LocalSubject.Cache2k.class.getName(),
+            "",
+            "cache2k-jcache-",
+            Kind.LOCAL,
+            Reads.LATEST,
+            "single-JVM JCache, store by value"),
+    MAP(
+            "map",
+            "ConcurrentHashMap",
+            MapSubject.class.getName(),
+            "",
+            "",
+            Kind.LOCAL,
+            Reads.LATEST,
+            "JDK map with byte array values; the heap baseline");
+
+    /** The topology of a system. */
+    enum Kind {
+        /** A cluster with a leader. */
+        RAFT,
+        /** A cluster of equal peers. */
+        CLUSTER,
+        /** One JVM. */
+        LOCAL
+    }
+
+    /** The consistency of a get. */
+    enum Reads {
+        /** Returns the latest acknowledged value, in the absence of failures. */
+        LATEST,
+        /** Returns the local replica's value, which may be stale. */
+        REPLICA
+    }
+
+    private final String id;
+    private final String title;
+    private final String subject;
+    private final String module;
+    private final String artifact;
+    private final Kind kind;
+    private final Reads reads;
+    private final String how;
+
+    @SuppressWarnings("TooManyParameters")
+    SystemUnderTest(
+            String id,
+            String title,
+            String subject,
+            String module,
+            String artifact,
+            Kind kind,
+            Reads reads,
+            String how) {
+        this.id = id;
+        this.title = title;
+        this.subject = subject;
+        this.module = module;
+        this.artifact = artifact;
+        this.kind = kind;
+        this.reads = reads;
+        this.how = how;
+    }
+
+    /** Returns the name used on the command line. */
+    @Override
+    public String toString() {
+        return id;
+    }
+
+    /** Returns the display name. */
+    public String title() {
+        return title;
+    }
+
+    /** Describes how the system is configured. */
+    public String how() {
+        return how;
+    }
+
+    public boolean isLocal() {
+        return kind == Kind.LOCAL;
+    }
+
+    /** Returns the external program that must be on the PATH, if any. */
+    Optional<String> program() {
+        return this == REDISSON ? Optional.of("redis-server") : Optional.empty();
+    }
+
+    /** Returns whether entries live on the members' heaps and can be bulk-loaded in reasonable time. */
+    boolean isOnHeap() {
+        return this != REDISSON && this != IGNITE && hasPutAll();
+    }
+
+    boolean hasPutAll() {
+        return this != JGROUPS_RAFT;
+    }
+
+    /** Returns whether the system is used only for the heap measurement. */
+    boolean isForHeapOnly() {
+        return this == MAP;
+    }
+
+    public boolean readsLatest() {
+        return reads == Reads.LATEST;
+    }
+
+    public boolean hasLeader() {
+        return kind == Kind.RAFT;
+    }
+
+    /** Returns the adapter class for an embedded member. */
+    String subject() {
+        return subject;
+    }
+
+    /** Returns the adapter class for a standalone server. */
+    String server() {
+        return this == CONCORD ? ConcordServerSubject.class.getName() : subject;
+    }
+
+    /** Returns the adapter class for a client, or an empty string if clients are not measured. */
+    String client() {
+        return switch (this) {
+            case CONCORD -> ConcordClientSubject.class.getName();
+            case HAZELCAST -> "io.concordcache.benchmarks.hazelcast.HazelcastClientSubject";
+            default -> "";
+        };
+    }
+
+    /** Instantiates the adapter, which must be on this JVM's class path. */
+    public Subject newSubject() throws ReflectiveOperationException {
+        return Class.forName(subject).asSubclass(Subject.class).getConstructor().newInstance();
+    }
+
+    /** Returns the module under {@code peers}, or an empty string if the system is on the driver's class path. */
+    String module() {
+        return module;
+    }
+
+    /** Returns the prefix of the jar's name, up to the version. */
+    String artifact() {
+        return artifact;
+    }
+
+    /** Returns the additional JVM arguments that this system needs. */
+    List<String> jvmArguments() {
+        return switch (this) {
+            case HAZELCAST ->
+                List.of(
+                        "--add-modules",
+                        "java.se",
+                        "--add-exports",
+                        "java.base/jdk.internal.ref=ALL-UNNAMED",
+                        "--add-opens",
+                        "java.base/java.lang=ALL-UNNAMED",
+                        "--add-opens",
+                        "java.base/sun.nio.ch=ALL-UNNAMED",
+                        "--add-opens",
+                        "java.management/sun.management=ALL-UNNAMED",
+                        "--add-opens",
+                        "jdk.management/com.sun.management.internal=ALL-UNNAMED");
+            case IGNITE ->
+                Stream.of(
+                                "java.base/jdk.internal.access",
+                                "java.base/jdk.internal.misc",
+                                "java.base/sun.nio.ch",
+                                "java.base/sun.util.calendar",
+                                "java.management/com.sun.jmx.mbeanserver",
+                                "jdk.internal.jvmstat/sun.jvmstat.monitor",
+                                "java.base/sun.reflect.generics.reflectiveObjects",
+                                "jdk.management/com.sun.management.internal",
+                                "java.base/java.io",
+                                "java.base/java.nio",
+                                "java.base/java.net",
+                                "java.base/java.util",
+                                "java.base/java.util.concurrent",
+                                "java.base/java.util.concurrent.locks",
+                                "java.base/java.util.concurrent.atomic",
+                                "java.base/java.lang",
+                                "java.base/java.lang.invoke",
+                                "java.base/java.math",
+                                "java.sql/java.sql",
+                                "java.base/java.time",
+                                "java.base/java.text",
+                                "java.management/sun.management")
+                        .flatMap(opened -> Stream.of("--add-opens", opened + "=ALL-UNNAMED"))
+                        .toList();
+            default -> List.of();
+        };
+    }
+}

@@ -1,0 +1,101 @@
+package io.concordcache.faults;
+
+import io.concordcache.jcache.ConcordConfiguration;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreHolder;
+import io.concordcache.raft.store.StoreUnavailableException;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.cache.Cache;
+import javax.cache.CacheManager;
+import org.jspecify.annotations.Nullable;
+
+/** One process's caches by name. Each is created on first use and gets a listener. */
+final class ObservedCaches {
+    /**
+     * A cache and its listener.
+     *
+     * @param jcache null if the cache is used only through the store SPI
+     */
+    record Open(
+            long id,
+            ListenerChecker watch,
+            CacheStore.Subscription subscription,
+            @Nullable Cache<String, String> jcache) {}
+
+    private final CacheManager manager;
+    private final CacheStore store;
+    private final Map<String, Open> open = new ConcurrentHashMap<>();
+
+    ObservedCaches(CacheManager manager) {
+        this.manager = manager;
+        this.store = ((StoreHolder) manager).store();
+    }
+
+    CacheStore store() {
+        return store;
+    }
+
+    /** Returns a cache's id. The first call goes to the store and propagates its exceptions. */
+    long id(String name) {
+        Open known = open.get(name);
+        return known == null ? open(name, false).id : known.id;
+    }
+
+    /** Returns a cache through the JCache API; propagates JCache and store exceptions. */
+    Cache<String, String> jcache(String name) {
+        Open known = open.get(name);
+        return (known == null ? open(name, true) : known).jcache;
+    }
+
+    private synchronized Open open(String name, boolean byApi) {
+        Open known = open.get(name);
+        if (known != null) {
+            return known;
+        }
+        long id;
+        Cache<String, String> jcache = null;
+        if (byApi) {
+            jcache = manager.getCache(name, String.class, String.class);
+            if (jcache == null) {
+                jcache = manager.createCache(
+                        name,
+                        ConcordConfiguration.builder(String.class, String.class)
+                                .unbounded()
+                                .build());
+            }
+            CacheInfo info = store.cache(name);
+            if (info == null) {
+                throw new StoreUnavailableException("the cache " + name + " was created, but does not exist");
+            }
+            id = info.id();
+        } else {
+            Outcome created = store.execute(new Command.CreateCache(CacheDefinition.named(name)));
+            id = created.held() ? created.afterVersion() : created.beforeVersion();
+        }
+        ListenerChecker watch = new ListenerChecker(name);
+        Open opened = new Open(id, watch, store.subscribe(id, watch), jcache);
+        open.put(name, opened);
+        return opened;
+    }
+
+    Map<String, Open> all() {
+        return new TreeMap<>(open);
+    }
+
+    /** Unsubscribes from a cache and closes it. */
+    synchronized void forget(String name) {
+        Open known = open.remove(name);
+        if (known != null) {
+            known.subscription.close();
+            if (known.jcache != null) {
+                known.jcache.close();
+            }
+        }
+    }
+}

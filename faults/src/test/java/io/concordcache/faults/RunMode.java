@@ -1,0 +1,53 @@
+package io.concordcache.faults;
+
+import java.util.Arrays;
+import java.util.List;
+
+/** The size of a run. */
+enum RunMode {
+    /** A few minutes, with each kind of fault a few times. */
+    QUICK(480, 40, 300_000, 2_500, 6_000),
+    /** Several hours, in parts that each use a new cluster. */
+    NIGHTLY(900, 500, 3_000_000, 6_000, 90_000),
+    /** One long-lived cluster without restarts, to find leaks. */
+    SOAK(86_400, 1, 1, 4_000, 20_000);
+
+    private final long seconds;
+    private final int faults;
+    private final long operations;
+    private final long longestMillis;
+    private final long longestStopMillis;
+
+    RunMode(long seconds, int faults, long operations, long longestMillis, long longestStopMillis) {
+        this.seconds = seconds;
+        this.faults = faults;
+        this.operations = operations;
+        this.longestMillis = longestMillis;
+        this.longestStopMillis = longestStopMillis;
+    }
+
+    /** Returns the size of one part. */
+    FaultRun.Amount part() {
+        return this == QUICK ? enough() : FaultRun.Amount.ofSeconds(seconds);
+    }
+
+    /** Returns the minimum that a run must reach to pass. */
+    FaultRun.Amount enough() {
+        return new FaultRun.Amount(seconds, faults, operations);
+    }
+
+    long longestMillis() {
+        return longestMillis;
+    }
+
+    long longestStopMillis() {
+        return longestStopMillis;
+    }
+
+    List<Fault.Kind> kinds() {
+        return Arrays.stream(Fault.Kind.values())
+                .filter(kind -> this != SOAK || !kind.endsProcesses())
+                .filter(kind -> this != QUICK || !kind.isLong())
+                .toList();
+    }
+}

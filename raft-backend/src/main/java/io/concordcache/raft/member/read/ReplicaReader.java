@@ -1,0 +1,152 @@
+package io.concordcache.raft.member.read;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.CacheState;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.member.memory.Evictor;
+import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
+import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.StoreUnavailableException;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads from a member's replica, at the consistency that {@link ReadConsistency} enforces. Thread-safe. */
+public final class ReplicaReader {
+    private final ReadConsistency consistency;
+    private final Replica replica;
+    private final Evictor evictor;
+    private final boolean singleNode;
+
+    /** @param singleNode whether this member is a single node */
+    public ReplicaReader(ReadConsistency consistency, Replica replica, Evictor evictor, boolean singleNode) {
+        this.consistency = consistency;
+        this.replica = replica;
+        this.evictor = evictor;
+        this.singleNode = singleNode;
+    }
+
+    public MemberReader reader(long cacheId) {
+        return new MemberReader(consistency, replica, cacheId, singleNode, evictor);
+    }
+
+    public List<@Nullable Entry> getAll(long cacheId, List<Bytes> keys, ReadLevel level) {
+        RatisStateMachine from =
+                consistency.awaitReadable(level, leases -> leases.mayReadAll(cacheId, keys, System.nanoTime()));
+        List<@Nullable Entry> entries = readAll(from, cacheId, keys, level);
+        if (level == ReadLevel.LINEARIZABLE && !from.leases().areSettled(cacheId, keys, entries)) {
+            entries = consistency.readSettled(
+                    from,
+                    () -> readAll(from, cacheId, keys, level),
+                    found -> from.leases().areSettled(cacheId, keys, found));
+        }
+        consistency.checkExists(cacheId);
+        recordAccess(cacheId, keys, entries);
+        return entries;
+    }
+
+    /** As {@link #getAll} at level {@link ReadLevel#LINEARIZABLE}, but returns null if that would block. */
+    public @Nullable List<@Nullable Entry> tryGetAll(long cacheId, List<Bytes> keys) {
+        RatisStateMachine from = replica.stateMachine();
+        if (replica.unreadable() != null
+                || !(from.leases().mayReadAll(cacheId, keys, System.nanoTime()) || replica.isSoleMemberAndLeader())
+                || !from.state().exists(cacheId)) {
+            return null;
+        }
+        CacheState state = from.state();
+        List<@Nullable Entry> entries = from.getAll(cacheId, keys);
+        boolean isLate =
+                entries.stream().anyMatch(entry -> entry != null && consistency.mayBeExpired(entry.expiresAtMillis()));
+        if (isLate || state.isReleased() || !from.leases().areSettled(cacheId, keys, entries)) {
+            return null;
+        }
+        recordAccess(cacheId, keys, entries);
+        return entries;
+    }
+
+    private void recordAccess(long cacheId, List<Bytes> keys, List<@Nullable Entry> entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.get(i) != null) {
+                evictor.recordAccess(cacheId, keys.get(i));
+            }
+        }
+    }
+
+    private List<@Nullable Entry> readAll(RatisStateMachine from, long cacheId, List<Bytes> keys, ReadLevel level) {
+        List<@Nullable Entry> entries = stored(from, cacheId, keys);
+        if (entries.stream().noneMatch(entry -> entry != null && consistency.mayBeExpired(entry.expiresAtMillis()))) {
+            return entries;
+        }
+        if (level == ReadLevel.EVENTUAL) {
+            return entries.stream()
+                    .<@Nullable Entry>map(
+                            entry -> entry == null || consistency.isExpired(entry.expiresAtMillis()) ? null : entry)
+                    .toList();
+        }
+        consistency.advanceTime();
+        return stored(from, cacheId, keys);
+    }
+
+    private List<@Nullable Entry> stored(RatisStateMachine from, long cacheId, List<Bytes> keys) {
+        return consistency.readLoaded(from, state -> from.getAll(cacheId, keys));
+    }
+
+    /** Returns a weakly consistent iterator over the keys of a cache. */
+    public Iterator<Bytes> keys(long cacheId, ReadLevel level) {
+        consistency.awaitReady(level);
+        consistency.checkExists(cacheId);
+        return consistency.readLoaded(
+                readable(), state -> new KeyIterator(state, state.keys(cacheId).iterator()));
+    }
+
+    /** Throws instead of ending early when its state is released. */
+    private record KeyIterator(CacheState state, Iterator<Bytes> keys) implements Iterator<Bytes> {
+        @Override
+        public boolean hasNext() {
+            boolean more = keys.hasNext();
+            if (!more && state.isReleased()) {
+                throw new StoreUnavailableException(
+                        "not all keys were read: this member replaced its state meanwhile; iterate again");
+            }
+            return more;
+        }
+
+        @Override
+        public Bytes next() {
+            return keys.next();
+        }
+    }
+
+    private RatisStateMachine readable() {
+        return consistency.awaitReadable(ReadLevel.EVENTUAL, leases -> true);
+    }
+
+    public long size(long cacheId) {
+        return consistency.readLoaded(readable(), state -> state.size(cacheId));
+    }
+
+    public @Nullable CacheInfo cache(String name) {
+        consistency.awaitReady(ReadLevel.LINEARIZABLE);
+        return replica.state().cache(name);
+    }
+
+    /** A cache that this replica lacks may not have been replicated yet, so its absence is confirmed with a quorum. */
+    public @Nullable CacheInfo cache(String name, ReadLevel level) {
+        consistency.awaitReady(level);
+        CacheInfo local = replica.state().cache(name);
+        return local != null || level == ReadLevel.LINEARIZABLE ? local : cache(name);
+    }
+
+    public List<CacheInfo> caches() {
+        consistency.awaitReady(ReadLevel.LINEARIZABLE);
+        return replica.state().caches();
+    }
+
+    /** Returns the applied index, which is at least the index of every write acknowledged before the call. */
+    public long acknowledgedIndex() {
+        consistency.awaitReady(ReadLevel.LINEARIZABLE);
+        return replica.stateMachine().applied().get();
+    }
+}

@@ -1,0 +1,227 @@
+package io.concordcache.raft.near;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.store.ChangeListener;
+import io.concordcache.raft.store.NearBounds;
+import io.concordcache.raft.store.NearCachePool;
+import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A near cache with bounded staleness: keeps entries of one cache until the change feed invalidates them. All times are
+ * nanoseconds of one local monotonic clock.
+ *
+ * <p>An entry is served only while the node knows that it has received every change that was acknowledged before some
+ * moment within the staleness bound. A fence establishes that moment: the node notes the time and requests the index of
+ * the last acknowledged write from a member; once the feed has reached that index, the noted time is the moment. So no
+ * entry is considered fresher than it is, however late messages arrive and whichever members they come from.
+ *
+ * <p>Thread-safe; reads take no lock.
+ */
+public final class BoundedStalenessCache implements ChangeListener {
+    private static final int STRIPES = 1 << 10;
+    private static final long NO_INDEX = -1;
+
+    /** An entry, and the generation of the feed that invalidates it. */
+    private record CachedEntry(Entry entry, long generation) {}
+
+    /**
+     * All changes that were acknowledged before {@code since} have been received, as long as the generation is
+     * unchanged.
+     */
+    private record Freshness(long generation, long since) {}
+
+    /** A request for the index of the last acknowledged write, and when it was sent. */
+    public record Fence(long asked) {}
+
+    private record FenceResponse(Fence fence, long index) {}
+
+    /**
+     * A read that is sent to a member.
+     *
+     * @param atLeast the response is cached only if it reflects at least this log index
+     */
+    public record Load(Bytes key, long generation, long changes, long atLeast) {}
+
+    private final long maxStalenessNanos;
+    private final NearCacheMap<Bytes, CachedEntry> copies;
+    /** How many changes have been received for the keys of each stripe. */
+    private final AtomicLongArray changes = new AtomicLongArray(STRIPES);
+
+    /** Incremented when changes were missed or the cache is cleared, which invalidates all earlier entries. */
+    private volatile long generation;
+
+    /** The log index of the batch of changes that is being delivered, or was delivered last. */
+    private volatile long begunIndex = NO_INDEX;
+    /** The log index up to which all changes have been delivered. */
+    private volatile long endedIndex = NO_INDEX;
+
+    private volatile @Nullable Freshness fresh;
+    private volatile @Nullable Fence asking;
+    private @Nullable FenceResponse answered;
+
+    /** Creates an empty near cache, which must be closed. */
+    public BoundedStalenessCache(NearBounds bounds, NearCachePool pool) {
+        this.maxStalenessNanos = bounds.maxStaleness().toNanos();
+        this.copies = new NearCacheMap<>(
+                pool, bounds.maxEntries(), (key, copy) -> HeapEstimator.ofNearCacheEntry(key, copy.entry));
+    }
+
+    // Reads
+
+    /**
+     * Returns the entry of a key, or null if there is none that may be served.
+     *
+     * @param seen the log index that the reader has seen; no older state is served
+     */
+    public @Nullable Entry get(Bytes key, long seen, long now) {
+        // Read in this order: an entry that is read later is no older.
+        Freshness known = fresh;
+        if (known == null
+                || now - known.since > maxStalenessNanos
+                || known.generation != generation
+                || endedIndex < seen) {
+            return null;
+        }
+        CachedEntry copy = copies.get(key);
+        return copy != null && copy.generation == known.generation ? copy.entry : null;
+    }
+
+    /** Starts a load. Call it before sending the read to a member. */
+    public Load begin(Bytes key) {
+        // Read the index last: it must cover every change that was already counted, because loaded() will not detect
+        // those.
+        long from = generation;
+        long noticed = changes.get(stripe(key));
+        return new Load(key, from, noticed, begunIndex);
+    }
+
+    /**
+     * Completes a load. Caches the entry unless a change of its key may have overtaken the response.
+     *
+     * @param index the log index that the member had applied when it read the entry
+     */
+    public void loaded(Load load, Entry entry, long index) {
+        if (load.atLeast == NO_INDEX || index < load.atLeast) {
+            return; // the response may lack changes that were received before the read began
+        }
+        // Runs under the key's lock, as does an invalidation, which counts the change first.
+        copies.compute(
+                load.key,
+                (key, present) ->
+                        changes.get(stripe(key)) == load.changes ? new CachedEntry(entry, load.generation) : present);
+    }
+
+    private static int stripe(Bytes key) {
+        int hash = key.hashCode();
+        return (hash ^ (hash >>> 16)) & (STRIPES - 1);
+    }
+
+    /** Returns the number of entries; at most the bound. */
+    public long size() {
+        return copies.size();
+    }
+
+    /** Frees all entries, and caches none from now on. */
+    public void close() {
+        missed();
+        copies.close();
+    }
+
+    // The feed; called by one thread at a time
+
+    /** Called before the changes up to this log index are delivered. */
+    public void beginChanges(long index) {
+        begunIndex = index;
+    }
+
+    @Override
+    public boolean needsValues() {
+        return false;
+    }
+
+    @Override
+    public void changed(Change change) {
+        switch (change.kind()) {
+            case CLEARED, DESTROYED -> clear();
+            case CREATED, UPDATED, REMOVED, EXPIRED, EVICTED, TOUCHED -> {
+                changes.incrementAndGet(stripe(change.key()));
+                var unused = copies.remove(change.key());
+            }
+        }
+    }
+
+    /** Called after all changes up to this log index have been delivered. */
+    public synchronized void endChanges(long index) {
+        endedIndex = index;
+        refresh();
+    }
+
+    private synchronized void clear() {
+        generation++;
+        Freshness known = fresh;
+        fresh = known == null ? null : new Freshness(generation, known.since);
+        copies.clear();
+    }
+
+    /** Invalidates everything: the next changes may come from a member that lags behind the previous one. */
+    @Override
+    public synchronized void missed() {
+        begunIndex = NO_INDEX;
+        endedIndex = NO_INDEX;
+        fresh = null;
+        asking = null; // otherwise no fence would be sent for a third of the staleness bound
+        clear();
+    }
+
+    // Fences
+
+    /** Returns a fence to send now, or null if none is due. Readers call this, so that idle nodes send no requests. */
+    public @Nullable Fence fence(long now) {
+        Freshness known = fresh;
+        Fence open = asking;
+        if ((known != null && now - known.since < maxStalenessNanos / 3)
+                || (open != null && now - open.asked < maxStalenessNanos / 3)) {
+            return null;
+        }
+        return newFence(now);
+    }
+
+    private synchronized @Nullable Fence newFence(long now) {
+        Fence open = asking;
+        if (open != null && now - open.asked < maxStalenessNanos / 3) {
+            return null; // another thread was faster
+        }
+        Fence next = new Fence(now);
+        asking = next;
+        return next;
+    }
+
+    /**
+     * Records the response to a fence.
+     *
+     * @param index at least the index of the last write that was acknowledged when the fence was sent
+     */
+    public synchronized void onFenceResponse(Fence fence, long index) {
+        FenceResponse before = answered;
+        // A fence that waits for the feed is not replaced by the next, or a lagging feed would never count as fresh.
+        if (before == null || fence.asked - before.fence.asked > maxStalenessNanos) {
+            answered = new FenceResponse(fence, index);
+            refresh();
+        }
+    }
+
+    private void refresh() {
+        FenceResponse last = answered;
+        if (last == null || last.index > endedIndex) {
+            return;
+        }
+        answered = null;
+        Freshness known = fresh;
+        if (known == null || known.since - last.fence.asked < 0) {
+            fresh = new Freshness(generation, last.fence.asked);
+        }
+    }
+}

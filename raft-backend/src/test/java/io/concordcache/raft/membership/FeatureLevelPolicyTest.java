@@ -1,0 +1,51 @@
+package io.concordcache.raft.membership;
+
+import static io.concordcache.raft.membership.ProbeResponseBuilder.A;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.B;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.C;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.D;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.THREE;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.answer;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.peers;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.ClusterId;
+import org.junit.jupiter.api.Test;
+
+class FeatureLevelPolicyTest {
+    private static ProbeResponseBuilder member(Member member) {
+        return answer(member).in(0, THREE, D);
+    }
+
+    @Test
+    void theLevelIsRaisedWhenAllMembersSupportIt() {
+        assertThat(FeatureLevelPolicy.raise(peers(member(A), member(B), member(C), member(D)), 2))
+                .isNull();
+    }
+
+    @Test
+    void anOlderLearnerBlocksItPermanently() {
+        FeatureLevelPolicy.Blocked blocked =
+                FeatureLevelPolicy.raise(peers(member(A), member(B), member(D).of(null)), 2);
+
+        assertThat(blocked.why()).contains("d=d:1", "upgrade all members");
+        assertThat(blocked.isTransient()).isFalse();
+    }
+
+    @Test
+    void aSilentMemberOrAnotherAtItsAddressBlocksItTemporarily() {
+        FeatureLevelPolicy.Blocked blocked =
+                FeatureLevelPolicy.raise(peers(member(A), member(B), member(C).of(new ClusterId(9, 0))), 2);
+
+        assertThat(blocked.why()).contains("c=c:1", "d=d:1", "start or remove");
+        assertThat(blocked.isTransient()).isTrue();
+    }
+
+    @Test
+    void anOlderMemberJoinsAtLevel1Only() {
+        assertThat(FeatureLevelPolicy.joinRefusal(answer(D).of(null).build(), 1)).isNull();
+        assertThat(FeatureLevelPolicy.joinRefusal(answer(D).of(null).build(), 2)).contains("feature level 2", "upgrade it");
+        assertThat(FeatureLevelPolicy.joinRefusal(answer(D).build(), 2)).isNull();
+    }
+}

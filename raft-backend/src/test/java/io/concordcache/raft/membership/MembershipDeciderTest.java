@@ -1,0 +1,99 @@
+package io.concordcache.raft.membership;
+
+import static io.concordcache.raft.membership.ProbeResponseBuilder.A;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.B;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.C;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.D;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.THREE;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.answer;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.context;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.peers;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.settings.LostMajorityPolicy;
+import io.concordcache.raft.store.Member;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** Schedules that need slow steps or a log replay, which the simulation does not have. */
+class MembershipDeciderTest {
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+    private static MembershipDecider policy(MemberContext context) {
+        return new MembershipDecider(context, new PeerSeedLists(THREE), 0);
+    }
+
+    @Test
+    void aBootstrapWaitsForSlowFollowers() {
+        MembershipDecider policy = policy(context(A, ClusterSettings.ALL, LostMajorityPolicy.WAIT));
+        ProbeResults slow = peers(answer(A).in(-1, THREE), answer(B), answer(C));
+
+        assertThat(policy.decide(slow, true, 9 * SECOND)).isEqualTo(Decision.NONE);
+        assertThat(policy.decide(slow, true, 10 * SECOND)).isInstanceOf(Decision.Discard.class);
+    }
+
+    @Test
+    void seedsWithEmptyDisksDoNotBootstrapBesideData() {
+        MembershipDecider policy = policy(context(A.nextLife(1), 3, LostMajorityPolicy.WAIT));
+        ProbeResults peers =
+                peers(answer(A.nextLife(1)), answer(B), answer(C), answer(D).in(5, List.of(A, B, D), C));
+
+        var unused = policy.decide(peers, false, 0);
+        assertThat(((Decision.Wait) policy.decide(peers, false, 60 * SECOND)).problem())
+                .endsWith("concord members recover --servers d:1");
+    }
+
+    @Test
+    void aRecoveryWaitsForASurvivorThatMayBeRecoveringItself() {
+        MembershipDecider policy = policy(context(A, 3, LostMajorityPolicy.WAIT));
+        var unused = policy.decide(peers(answer(A).in(0, THREE, D), answer(D).in(0, THREE, D)), true, 0);
+        ProbeResults alone = peers(answer(A).in(0, THREE, D));
+
+        assertThat(policy.awaitsSurvivor(alone, 9 * SECOND)).isTrue();
+        assertThat(policy.awaitsSurvivor(alone, 10 * SECOND)).isFalse();
+    }
+
+    private static MembershipDecider rejoining(Member self, LogPosition retired) {
+        return policy(new MemberContext(
+                context(self, 3, LostMajorityPolicy.WAIT).cluster(), true, Duration.ZERO, null, retired, () -> 1));
+    }
+
+    @Test
+    void retiredDataReplacesAPartialCopyWhenTheQuorumIsLost() {
+        Member next = C.nextLife(1);
+        MembershipDecider policy = rejoining(next, new LogPosition(1, 50));
+        ProbeResults alone = peers(answer(next).in(0, THREE).log(1, 20));
+
+        assertThat(((Decision.Wait) policy.decide(alone, true, SECOND)).problem())
+                .doesNotContain("members recover");
+        assertThat(policy.recover(alone, SECOND)).isInstanceOf(RecoveryPolicy.Refused.class);
+        assertThat(policy.decide(alone, true, 10 * SECOND)).isInstanceOf(Decision.Discard.class);
+    }
+
+    @Test
+    void aCopyThatHasPassedTheRetiredDataStays() {
+        Member next = C.nextLife(1);
+        MembershipDecider policy = rejoining(next, new LogPosition(1, 50));
+        ProbeResults alone = peers(answer(next).in(0, THREE).log(1, 60));
+
+        assertThat(((Decision.Wait) policy.decide(alone, true, 10 * SECOND)).problem())
+                .contains("members recover");
+        assertThat(policy.recover(alone, 10 * SECOND)).isInstanceOf(RecoveryPolicy.Proceed.class);
+    }
+
+    @Test
+    void aMemberThatIsAddedAgainIgnoresItsEarlierRemovalInTheLog() {
+        List<Member> two = List.of(A, B);
+        MembershipDecider policy = policy(
+                new MemberContext(new ClusterSettings(C, THREE, true), true, Duration.ZERO, null, null, () -> 1));
+        ProbeResponseBuilder a = answer(A).in(9, two).ledBy(A);
+        ProbeResponseBuilder b = answer(B).in(9, two).ledBy(A);
+
+        assertThat(policy.decide(peers(answer(C), a, b), false, 0)).isInstanceOf(Decision.Join.class);
+        assertThat(policy.decide(peers(answer(C).in(0, THREE).ledBy(A), a, b), true, SECOND))
+                .isInstanceOf(Decision.Wait.class);
+    }
+}
