@@ -3,9 +3,9 @@ package io.concordcache.benchmarks;
 import io.concordcache.benchmarks.Results.Heap;
 import io.concordcache.benchmarks.Results.Pauses;
 import io.concordcache.benchmarks.member.GcLog;
-import io.concordcache.benchmarks.member.WorkloadResult;
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.benchmarks.member.WorkloadResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -25,8 +25,8 @@ final class BenchmarkDriver implements AutoCloseable {
 
     private static final int FULL_LOAD = 64;
     private static final long HUGE = 2_000_000;
-    private static final Set<SystemUnderTest> HUGE_HEAPS =
-            EnumSet.of(SystemUnderTest.CONCORD, SystemUnderTest.HAZELCAST, SystemUnderTest.INFINISPAN, SystemUnderTest.MAP);
+    private static final Set<SystemUnderTest> HUGE_HEAPS = EnumSet.of(
+            SystemUnderTest.CONCORD, SystemUnderTest.HAZELCAST, SystemUnderTest.INFINISPAN, SystemUnderTest.MAP);
 
     private final Options options;
     private final LaunchConfigFactory launcher;
@@ -280,7 +280,9 @@ final class BenchmarkDriver implements AutoCloseable {
                         .formatted(
                                 candidate.title(),
                                 place.isOneOfSeveral() ? " " + place : "",
-                                step.threads() > 1 ? FigureFormatter.rate(sample.perSecond()) : FigureFormatter.time(sample.p50())));
+                                step.threads() > 1
+                                        ? FigureFormatter.rate(sample.perSecond())
+                                        : FigureFormatter.time(sample.p50())));
                 if (step.work() == OperationType.PUT
                         && step.threads() == FULL_LOAD
                         && (place == WorkloadLocation.LEADER || place == WorkloadLocation.ANY)) {

@@ -42,7 +42,13 @@ record Chart(String title, String xTitle, List<Tick> ticks, DoubleFunction<Strin
             double y = y(decade, low, high);
             svg.append(text(
                     "<line class=grid x1=%s x2=%s y1=%s y2=%s /><text x=%s y=%s text-anchor=end>%s</text>",
-                    LEFT, WIDTH - RIGHT, y, y, LEFT - 6, y + 4, ReportElement.escaped(show.apply(Math.pow(10, decade)))));
+                    LEFT,
+                    WIDTH - RIGHT,
+                    y,
+                    y,
+                    LEFT - 6,
+                    y + 4,
+                    ReportElement.escaped(show.apply(Math.pow(10, decade)))));
         }
         for (Tick tick : ticks) {
             svg.append(text(

@@ -27,7 +27,8 @@ final class ColdStartBenchmark {
     private final double seconds;
     private final Consumer<String> progress;
 
-    ColdStartBenchmark(LaunchConfigFactory launcher, List<SystemUnderTest> systems, double seconds, Consumer<String> progress) {
+    ColdStartBenchmark(
+            LaunchConfigFactory launcher, List<SystemUnderTest> systems, double seconds, Consumer<String> progress) {
         this.launcher = launcher;
         this.systems = systems;
         this.seconds = seconds;
@@ -52,7 +53,8 @@ final class ColdStartBenchmark {
     }
 
     /** Returns each system's result for each time interval. */
-    private List<Map<SystemUnderTest, FixedRateWorkload.Result>> measure() throws BenchmarkFailedException, InterruptedException {
+    private List<Map<SystemUnderTest, FixedRateWorkload.Result>> measure()
+            throws BenchmarkFailedException, InterruptedException {
         List<ProcessCluster> clusters = new ArrayList<>();
         try {
             for (SystemUnderTest system : systems) {
@@ -63,7 +65,8 @@ final class ColdStartBenchmark {
                 cluster.await();
                 clients.add(cluster.client());
             }
-            FixedRateWorkload pace = new FixedRateWorkload(WorkloadStep.VALUE_BYTES, PER_SECOND, (long) (seconds * 1000 / PARTS));
+            FixedRateWorkload pace =
+                    new FixedRateWorkload(WorkloadStep.VALUE_BYTES, PER_SECOND, (long) (seconds * 1000 / PARTS));
             List<Map<SystemUnderTest, FixedRateWorkload.Result>> parts = new ArrayList<>();
             for (int part = 0; part < PARTS; part++) {
                 clients.forEach(client -> client.send("pace " + pace.toLine()));
@@ -81,7 +84,8 @@ final class ColdStartBenchmark {
     }
 
     /** Returns one row per interval, puts first and then gets, with the systems side by side. */
-    static List<Figure> figures(List<Map<SystemUnderTest, FixedRateWorkload.Result>> parts, double seconds, String where) {
+    static List<Figure> figures(
+            List<Map<SystemUnderTest, FixedRateWorkload.Result>> parts, double seconds, String where) {
         List<Figure> figures = new ArrayList<>();
         for (boolean isPut : new boolean[] {true, false}) {
             for (int part = 0; part < parts.size(); part++) {

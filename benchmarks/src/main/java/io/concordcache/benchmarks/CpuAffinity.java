@@ -23,7 +23,8 @@ record CpuAffinity(int each, List<Integer> all) {
     static CpuAffinity ofThisMachine(int each) throws IOException {
         for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
             if (line.startsWith(ALLOWED)) {
-                return new CpuAffinity(each, numbers(line.substring(ALLOWED.length()).strip()));
+                return new CpuAffinity(
+                        each, numbers(line.substring(ALLOWED.length()).strip()));
             }
         }
         throw new IOException("/proc/self/status does not list the available cores");

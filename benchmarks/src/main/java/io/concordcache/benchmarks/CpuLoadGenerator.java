@@ -15,7 +15,11 @@ final class CpuLoadGenerator implements AutoCloseable {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
             processes.add(new ProcessBuilder(
-                            java, "-Xmx32m", "-cp", System.getProperty("java.class.path"), CpuLoadGenerator.class.getName())
+                            java,
+                            "-Xmx32m",
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            CpuLoadGenerator.class.getName())
                     .redirectOutput(Redirect.DISCARD)
                     .redirectError(Redirect.DISCARD)
                     .start());

@@ -2,9 +2,9 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
-import io.concordcache.benchmarks.member.WorkloadResult;
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.benchmarks.member.WorkloadResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,8 +17,11 @@ import java.util.function.Consumer;
  */
 final class HotKeyBenchmark {
     private static final int MEMBERS = 3;
-    private static final List<WorkloadStep> STEPS =
-            List.of(take(OperationType.TAKE, 1), take(OperationType.TAKE, 4), take(OperationType.TAKE, 16), take(OperationType.TAKE_TOGETHER, 4));
+    private static final List<WorkloadStep> STEPS = List.of(
+            take(OperationType.TAKE, 1),
+            take(OperationType.TAKE, 4),
+            take(OperationType.TAKE, 16),
+            take(OperationType.TAKE_TOGETHER, 4));
     private static final int ROUNDS = 5;
 
     private final LaunchConfigFactory launcher;
@@ -26,7 +29,8 @@ final class HotKeyBenchmark {
     private final double seconds;
     private final Consumer<String> progress;
 
-    HotKeyBenchmark(LaunchConfigFactory launcher, List<SystemUnderTest> systems, double seconds, Consumer<String> progress) {
+    HotKeyBenchmark(
+            LaunchConfigFactory launcher, List<SystemUnderTest> systems, double seconds, Consumer<String> progress) {
         this.launcher = launcher;
         this.systems = systems;
         this.seconds = seconds;
@@ -61,7 +65,8 @@ final class HotKeyBenchmark {
         return new WorkloadStep(work, ValueType.BYTES, WorkloadStep.VALUE_BYTES, threads, WorkloadStep.Where.ALL);
     }
 
-    private List<Figure> measure(List<ProcessCluster> clusters, WorkloadStep step) throws BenchmarkFailedException, InterruptedException {
+    private List<Figure> measure(List<ProcessCluster> clusters, WorkloadStep step)
+            throws BenchmarkFailedException, InterruptedException {
         String row = step.threads() + (step.threads() == 1 ? " thread" : " threads") + " on each member"
                 + (step.work() == OperationType.TAKE ? "" : ", `Optimizations.batching()`");
         Map<String, WorkloadResult> sums = new LinkedHashMap<>();
@@ -83,6 +88,9 @@ final class HotKeyBenchmark {
 
     private static String said(WorkloadResult done) {
         return "%s, median %s, p99 %s"
-                .formatted(FigureFormatter.rate(done.perSecond()), FigureFormatter.time(done.at(50)), FigureFormatter.time(done.at(99)));
+                .formatted(
+                        FigureFormatter.rate(done.perSecond()),
+                        FigureFormatter.time(done.at(50)),
+                        FigureFormatter.time(done.at(99)));
     }
 }

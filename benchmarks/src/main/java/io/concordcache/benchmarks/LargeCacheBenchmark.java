@@ -2,11 +2,11 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
-import io.concordcache.benchmarks.member.RaftStatus;
-import io.concordcache.benchmarks.member.WorkloadSpec;
-import io.concordcache.benchmarks.member.WorkloadResult;
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.RaftStatus;
+import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.benchmarks.member.WorkloadResult;
+import io.concordcache.benchmarks.member.WorkloadSpec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -229,8 +229,8 @@ final class LargeCacheBenchmark {
         }
 
         private WorkloadResult putFor(long millis) throws BenchmarkFailedException, InterruptedException {
-            WorkloadSpec task =
-                    new WorkloadSpec(OperationType.PUT, ValueType.BYTES, valueBytes, Math.min(entries, MAX_PUT_KEYS), THREADS, millis);
+            WorkloadSpec task = new WorkloadSpec(
+                    OperationType.PUT, ValueType.BYTES, valueBytes, Math.min(entries, MAX_PUT_KEYS), THREADS, millis);
             WorkloadResult done = WorkloadResult.of(client().ask("run " + task.toLine(), TIMEOUT));
             writtenBytes += done.operations() * (KEY_BYTES + valueBytes);
             return done;
@@ -294,7 +294,8 @@ final class LargeCacheBenchmark {
         }
 
         private void add(String what, double value, Unit unit) {
-            String row = "%s × %s B: %s".formatted(FigureFormatter.whole(entries), FigureFormatter.whole(valueBytes), what);
+            String row =
+                    "%s × %s B: %s".formatted(FigureFormatter.whole(entries), FigureFormatter.whole(valueBytes), what);
             figures.add(new Figure(row, column, value, unit));
             progress.accept(column + ", " + row + ": " + unit.text(value));
         }

@@ -27,7 +27,8 @@ record LaunchConfigFactory(Path peers, CpuAffinity cores) {
             "-XX:G1MixedGCCountTarget=32");
 
     /** Configures an embedded member, with additional JVM arguments. */
-    NodeProcess.Launch member(SystemUnderTest candidate, String heap, List<String> more) throws BenchmarkFailedException {
+    NodeProcess.Launch member(SystemUnderTest candidate, String heap, List<String> more)
+            throws BenchmarkFailedException {
         List<String> arguments =
                 Stream.concat(candidate.jvmArguments().stream(), more.stream()).toList();
         return new NodeProcess.Launch(candidate.subject(), classPath(candidate), arguments, heap, cores);

@@ -314,7 +314,8 @@ final class Main implements Callable<Integer> {
         } catch (IOException e) {
             throw bad("cannot write to " + out + ": " + e.getMessage());
         }
-        LaunchConfigFactory launcher = new LaunchConfigFactory(Path.of(System.getProperty("benchmarks.peers", "peers")), own);
+        LaunchConfigFactory launcher =
+                new LaunchConfigFactory(Path.of(System.getProperty("benchmarks.peers", "peers")), own);
         Consumer<String> progress = System.err::println;
         if (stalls || costs || fresh || clients || hotKey || sessions || stale || scale || size) {
             return figures(launcher, progress);
@@ -336,7 +337,8 @@ final class Main implements Callable<Integer> {
         return results.systems().stream().allMatch(Main::isFine) ? 0 : 1;
     }
 
-    private int figures(LaunchConfigFactory launcher, Consumer<String> progress) throws IOException, InterruptedException {
+    private int figures(LaunchConfigFactory launcher, Consumer<String> progress)
+            throws IOException, InterruptedException {
         try {
             if (stalls) {
                 keep("puts", new PutStallBenchmark(launcher, secondsOr(STALLS_SECONDS), progress).run());

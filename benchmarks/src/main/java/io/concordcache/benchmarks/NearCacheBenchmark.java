@@ -2,12 +2,12 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
-import io.concordcache.benchmarks.member.WorkloadRunner;
-import io.concordcache.benchmarks.member.RepeatedPut;
-import io.concordcache.benchmarks.member.WorkloadSpec;
-import io.concordcache.benchmarks.member.WorkloadResult;
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.RepeatedPut;
+import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.benchmarks.member.WorkloadResult;
+import io.concordcache.benchmarks.member.WorkloadRunner;
+import io.concordcache.benchmarks.member.WorkloadSpec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +50,8 @@ final class NearCacheBenchmark {
     private final double seconds;
     private final Consumer<String> progress;
 
-    NearCacheBenchmark(LaunchConfigFactory launcher, List<SystemUnderTest> systems, double seconds, Consumer<String> progress) {
+    NearCacheBenchmark(
+            LaunchConfigFactory launcher, List<SystemUnderTest> systems, double seconds, Consumer<String> progress) {
         this.launcher = launcher;
         this.systems = systems;
         this.seconds = seconds;
@@ -107,7 +108,8 @@ final class NearCacheBenchmark {
         }
 
         private WorkloadSpec task(int threads, double seconds) {
-            return new WorkloadSpec(work, ValueType.STRING, WorkloadStep.VALUE_BYTES, keys, threads, (long) (seconds * 1000));
+            return new WorkloadSpec(
+                    work, ValueType.STRING, WorkloadStep.VALUE_BYTES, keys, threads, (long) (seconds * 1000));
         }
 
         /** Returns the throughput for several threads, or the median latency for one. */
@@ -157,7 +159,8 @@ final class NearCacheBenchmark {
                 Kind kind = client.getKey();
                 ProcessCluster cluster = clusters.get(kind.system);
                 if (cluster != null && kind.hasCopies()) {
-                    NodeProcess crowd = cluster.client("crowd", kind.launch(launcher).crowd(CROWD));
+                    NodeProcess crowd =
+                            cluster.client("crowd", kind.launch(launcher).crowd(CROWD));
                     figures.addAll(held(kind, client.getValue(), crowd));
                 }
             }
@@ -169,7 +172,8 @@ final class NearCacheBenchmark {
     }
 
     /** Starts one client of each kind whose servers are running, and fills the servers with all keys. */
-    private Map<Kind, NodeProcess> clients(Map<SystemUnderTest, ProcessCluster> clusters) throws BenchmarkFailedException, InterruptedException {
+    private Map<Kind, NodeProcess> clients(Map<SystemUnderTest, ProcessCluster> clusters)
+            throws BenchmarkFailedException, InterruptedException {
         Map<Kind, NodeProcess> clients = new EnumMap<>(Kind.class);
         for (Kind kind : Kind.values()) {
             ProcessCluster cluster = clusters.get(kind.system);
@@ -227,7 +231,8 @@ final class NearCacheBenchmark {
                         WorkloadResult unused = run(client, row.task(READ_AGAIN_SECONDS));
                     }
                     double value = row.value(run(client, row.task(seconds)));
-                    said.add(kind.title + " " + (row.threads > 1 ? FigureFormatter.rate(value) : FigureFormatter.time(value)));
+                    said.add(kind.title + " "
+                            + (row.threads > 1 ? FigureFormatter.rate(value) : FigureFormatter.time(value)));
                     all.computeIfAbsent(row, any -> new EnumMap<>(Kind.class))
                             .computeIfAbsent(kind, any -> new ArrayList<>())
                             .add(value);
@@ -238,7 +243,8 @@ final class NearCacheBenchmark {
         return all;
     }
 
-    private static WorkloadResult run(NodeProcess client, WorkloadSpec task) throws BenchmarkFailedException, InterruptedException {
+    private static WorkloadResult run(NodeProcess client, WorkloadSpec task)
+            throws BenchmarkFailedException, InterruptedException {
         return WorkloadResult.of(client.ask("run " + task.toLine(), TIMEOUT));
     }
 
@@ -254,7 +260,8 @@ final class NearCacheBenchmark {
     }
 
     /** The clients read before each put, because the previous put invalidated their near-cache entries. */
-    private List<Figure> held(Kind kind, NodeProcess writer, NodeProcess crowd) throws BenchmarkFailedException, InterruptedException {
+    private List<Figure> held(Kind kind, NodeProcess writer, NodeProcess crowd)
+            throws BenchmarkFailedException, InterruptedException {
         Map<Held, Histogram> unused = held(writer, crowd, seconds * HELD_TIMES / 2);
         long before = drops(writer);
         Map<Held, Histogram> latencies = held(writer, crowd, seconds * HELD_TIMES);
@@ -267,8 +274,8 @@ final class NearCacheBenchmark {
             wanted += held == Held.BY_NOBODY ? 0 : held.readers * of.getTotalCount();
             double median = of.getValueAtPercentile(50);
             figures.add(new Figure(held.title, kind.title, median, Unit.NANOSECONDS));
-            progress.accept(
-                    "%s: %s: %s, of %d".formatted(kind.title, held.title, FigureFormatter.time(median), of.getTotalCount()));
+            progress.accept("%s: %s: %s, of %d"
+                    .formatted(kind.title, held.title, FigureFormatter.time(median), of.getTotalCount()));
         }
         if (kind == Kind.CONCORD && drops < HELD * wanted) {
             throw new BenchmarkFailedException(

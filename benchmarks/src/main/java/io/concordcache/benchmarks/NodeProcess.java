@@ -56,7 +56,12 @@ final class NodeProcess implements AutoCloseable {
      * @param host a command prefix that runs the JVM on a separate host
      */
     record Launch(
-            String subject, String classPath, List<String> jvmArguments, String heap, CpuAffinity cores, List<String> host) {
+            String subject,
+            String classPath,
+            List<String> jvmArguments,
+            String heap,
+            CpuAffinity cores,
+            List<String> host) {
         Launch(String subject, String classPath, List<String> jvmArguments, String heap, CpuAffinity cores) {
             this(subject, classPath, jvmArguments, heap, cores, List.of());
         }
@@ -106,7 +111,8 @@ final class NodeProcess implements AutoCloseable {
             throw new BenchmarkFailedException(name + " did not answer within " + timeout.toSeconds() + " s");
         }
         if (!line.startsWith(OK)) {
-            throw new BenchmarkFailedException(name + " " + line + (line.startsWith("ended") ? ": " + lastError() : ""));
+            throw new BenchmarkFailedException(
+                    name + " " + line + (line.startsWith("ended") ? ": " + lastError() : ""));
         }
         return line.substring(OK.length());
     }

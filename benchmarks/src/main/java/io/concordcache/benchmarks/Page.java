@@ -36,7 +36,8 @@ final class Page {
             for (Path file :
                     files.filter(file -> file.toString().endsWith(ENDING)).toList()) {
                 String name = file.getFileName().toString();
-                sheets.put(name.substring(0, name.length() - ENDING.length()), FigureTable.ofText(Files.readString(file)));
+                sheets.put(
+                        name.substring(0, name.length() - ENDING.length()), FigureTable.ofText(Files.readString(file)));
             }
         }
         return sheets;
@@ -57,7 +58,10 @@ final class Page {
     private static String content(MatchResult found, Map<String, FigureTable> sheets) {
         String name = found.group(2);
         if (name.equals(MACHINE)) {
-            return sheets.values().stream().map(FigureTable::machine).distinct().collect(Collectors.joining("; ", "", ".\n"));
+            return sheets.values().stream()
+                    .map(FigureTable::machine)
+                    .distinct()
+                    .collect(Collectors.joining("; ", "", ".\n"));
         }
         FigureTable sheet = sheets.get(name);
         if (sheet == null) {

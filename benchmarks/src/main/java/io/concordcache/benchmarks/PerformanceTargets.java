@@ -1,7 +1,7 @@
 package io.concordcache.benchmarks;
 
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.ValueType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -66,7 +66,12 @@ final class PerformanceTargets {
                     Sample::mean,
                     only(SystemUnderTest.HAZELCAST),
                     RatioBound.faster(1000));
-            time("get hit, mutable value" + on, list, Sample::mean, only(SystemUnderTest.CAFFEINE), RatioBound.atMost(0.5));
+            time(
+                    "get hit, mutable value" + on,
+                    list,
+                    Sample::mean,
+                    only(SystemUnderTest.CAFFEINE),
+                    RatioBound.atMost(0.5));
         }
         SeriesKey mixed = ours(OperationType.MIXED, ValueType.STRING, WorkloadLocation.ALL, 2);
         rate("99 % gets, 2 threads on each member", mixed, PEERS, RatioBound.atLeast(5));
@@ -75,7 +80,11 @@ final class PerformanceTargets {
             String on = ", on the " + place;
             SeriesKey put = ours(OperationType.PUT, ValueType.STRING, place, 1);
             time("put, p50" + on, put, Sample::p50, only(SystemUnderTest.HAZELCAST), RatioBound.atMost(2.5));
-            rate("put, 64 threads" + on, ours(OperationType.PUT, ValueType.STRING, place, 64), PEERS, RatioBound.atLeast(1));
+            rate(
+                    "put, 64 threads" + on,
+                    ours(OperationType.PUT, ValueType.STRING, place, 64),
+                    PEERS,
+                    RatioBound.atLeast(1));
             rate(
                     "putAll of 1,000, entries" + on,
                     ours(OperationType.PUT_ALL, ValueType.STRING, place, 1),
@@ -126,7 +135,11 @@ final class PerformanceTargets {
     private record Peer(SystemUnderTest candidate, double figure) {}
 
     private void time(
-            String what, SeriesKey ours, ToDoubleFunction<Sample> figure, Predicate<SystemUnderTest> peers, RatioBound want) {
+            String what,
+            SeriesKey ours,
+            ToDoubleFunction<Sample> figure,
+            Predicate<SystemUnderTest> peers,
+            RatioBound want) {
         compare(
                 what,
                 results.median(ours, figure),
@@ -146,12 +159,16 @@ final class PerformanceTargets {
 
     /** Returns the best peer result for the same workload. */
     private Optional<Peer> best(
-            SeriesKey ours, ToDoubleFunction<Sample> figure, Predicate<SystemUnderTest> peers, Comparator<Double> order) {
+            SeriesKey ours,
+            ToDoubleFunction<Sample> figure,
+            Predicate<SystemUnderTest> peers,
+            Comparator<Double> order) {
         return Arrays.stream(SystemUnderTest.values())
                 .filter(peers)
                 .flatMap(candidate -> {
-                    WorkloadLocation place =
-                            ours.place() == WorkloadLocation.ALL ? WorkloadLocation.ALL : candidate.hasLeader() ? ours.place() : WorkloadLocation.ANY;
+                    WorkloadLocation place = ours.place() == WorkloadLocation.ALL
+                            ? WorkloadLocation.ALL
+                            : candidate.hasLeader() ? ours.place() : WorkloadLocation.ANY;
                     SeriesKey same = new SeriesKey(
                             candidate,
                             ours.work(),
@@ -179,12 +196,31 @@ final class PerformanceTargets {
     }
 
     private void alone() {
-        SeriesKey put = new SeriesKey(SystemUnderTest.CONCORD, OperationType.PUT, ValueType.STRING, WorkloadLocation.LEADER, 1, 1, WorkloadStep.VALUE_BYTES);
-        SeriesKey many = new SeriesKey(SystemUnderTest.CONCORD, OperationType.PUT, ValueType.STRING, WorkloadLocation.LEADER, 1, 64, WorkloadStep.VALUE_BYTES);
+        SeriesKey put = new SeriesKey(
+                SystemUnderTest.CONCORD,
+                OperationType.PUT,
+                ValueType.STRING,
+                WorkloadLocation.LEADER,
+                1,
+                1,
+                WorkloadStep.VALUE_BYTES);
+        SeriesKey many = new SeriesKey(
+                SystemUnderTest.CONCORD,
+                OperationType.PUT,
+                ValueType.STRING,
+                WorkloadLocation.LEADER,
+                1,
+                64,
+                WorkloadStep.VALUE_BYTES);
         OptionalDouble p50 = results.median(put, Sample::p50);
         OptionalDouble perSecond = results.median(many, Sample::perSecond);
         absolute("single node: put, p50", p50, FigureFormatter::time, "≤ 40 µs", nanos -> nanos <= 40_000);
-        absolute("single node: put, 64 threads", perSecond, FigureFormatter::rate, "≥ 200,000/s", rate -> rate >= 200_000);
+        absolute(
+                "single node: put, 64 threads",
+                perSecond,
+                FigureFormatter::rate,
+                "≥ 200,000/s",
+                rate -> rate >= 200_000);
     }
 
     private void absolute(
@@ -217,7 +253,14 @@ final class PerformanceTargets {
     }
 
     private static SeriesKey growthSeries(int members) {
-        return new SeriesKey(SystemUnderTest.CONCORD, OperationType.PUT, ValueType.STRING, WorkloadLocation.LEADER, members, 1, WorkloadStep.VALUE_BYTES);
+        return new SeriesKey(
+                SystemUnderTest.CONCORD,
+                OperationType.PUT,
+                ValueType.STRING,
+                WorkloadLocation.LEADER,
+                members,
+                1,
+                WorkloadStep.VALUE_BYTES);
     }
 
     private void heap() {

@@ -3,9 +3,9 @@ package io.concordcache.benchmarks;
 import io.concordcache.benchmarks.member.GcLog;
 import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.Subject.Role;
-import io.concordcache.benchmarks.member.WorkloadSpec;
-import io.concordcache.benchmarks.member.WorkloadResult;
 import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.benchmarks.member.WorkloadResult;
+import io.concordcache.benchmarks.member.WorkloadSpec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -45,7 +45,8 @@ final class ProcessCluster implements AutoCloseable {
     private final List<NodeProcess> moreClients = new CopyOnWriteArrayList<>();
     private final Map<ValueType, String> filled = new EnumMap<>(ValueType.class);
 
-    private ProcessCluster(LaunchConfigFactory launcher, SystemUnderTest candidate, Path directory, List<Integer> ports) {
+    private ProcessCluster(
+            LaunchConfigFactory launcher, SystemUnderTest candidate, Path directory, List<Integer> ports) {
         this.launcher = launcher;
         this.candidate = candidate;
         this.directory = directory;
@@ -59,13 +60,15 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Starts the members with additional JVM arguments. */
-    static ProcessCluster start(LaunchConfigFactory launcher, SystemUnderTest candidate, int members, String heap, List<String> arguments)
+    static ProcessCluster start(
+            LaunchConfigFactory launcher, SystemUnderTest candidate, int members, String heap, List<String> arguments)
             throws BenchmarkFailedException, InterruptedException {
         return start(launcher, candidate, members, members, launcher.member(candidate, heap, arguments));
     }
 
     /** Starts the members and reserves ports so that {@link #grow} can extend the cluster to {@code most} members. */
-    static ProcessCluster start(LaunchConfigFactory launcher, SystemUnderTest candidate, int members, int most, NodeProcess.Launch member)
+    static ProcessCluster start(
+            LaunchConfigFactory launcher, SystemUnderTest candidate, int members, int most, NodeProcess.Launch member)
             throws BenchmarkFailedException, InterruptedException {
         ProcessCluster cluster = launch(launcher, candidate, members, most, member);
         try {
@@ -81,17 +84,20 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Starts standalone servers without waiting for them. */
-    static ProcessCluster launchServers(LaunchConfigFactory launcher, SystemUnderTest candidate, int members) throws BenchmarkFailedException {
+    static ProcessCluster launchServers(LaunchConfigFactory launcher, SystemUnderTest candidate, int members)
+            throws BenchmarkFailedException {
         return launchServers(launcher, candidate, members, launcher.server(candidate));
     }
 
     /** Like {@link #launchServers(Launcher, Candidate, int)}, with the given JVM configuration. */
-    static ProcessCluster launchServers(LaunchConfigFactory launcher, SystemUnderTest candidate, int members, NodeProcess.Launch server)
+    static ProcessCluster launchServers(
+            LaunchConfigFactory launcher, SystemUnderTest candidate, int members, NodeProcess.Launch server)
             throws BenchmarkFailedException {
         return launch(launcher, candidate, members, members, server);
     }
 
-    private static ProcessCluster launch(LaunchConfigFactory launcher, SystemUnderTest candidate, int members, int most, NodeProcess.Launch member)
+    private static ProcessCluster launch(
+            LaunchConfigFactory launcher, SystemUnderTest candidate, int members, int most, NodeProcess.Launch member)
             throws BenchmarkFailedException {
         try {
             ProcessCluster cluster = new ProcessCluster(
@@ -114,7 +120,8 @@ final class ProcessCluster implements AutoCloseable {
     private NodeProcess launch(String name, int number, NodeProcess.Launch launch) throws IOException {
         Path own = Files.createDirectory(directory.resolve(name.replace(' ', '-')));
         int members = ports.size() / 2;
-        NodeAssignment seat = new NodeAssignment(number, ports.subList(0, members), ports.subList(members, ports.size()), own);
+        NodeAssignment seat =
+                new NodeAssignment(number, ports.subList(0, members), ports.subList(members, ports.size()), own);
         return new NodeProcess(candidate.title() + ", " + name + ",", launch, seat);
     }
 
@@ -175,7 +182,8 @@ final class ProcessCluster implements AutoCloseable {
             }
             return started;
         } catch (IOException e) {
-            throw new BenchmarkFailedException("a client of " + candidate.title() + " cannot be started: " + e.getMessage());
+            throw new BenchmarkFailedException(
+                    "a client of " + candidate.title() + " cannot be started: " + e.getMessage());
         }
     }
 
@@ -188,7 +196,8 @@ final class ProcessCluster implements AutoCloseable {
             open(started, ValueType.STRING);
             return started;
         } catch (IOException e) {
-            throw new BenchmarkFailedException(name + " of " + candidate.title() + " cannot be started: " + e.getMessage());
+            throw new BenchmarkFailedException(
+                    name + " of " + candidate.title() + " cannot be started: " + e.getMessage());
         }
     }
 
@@ -228,7 +237,8 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Runs the task at the given place; {@link WorkloadLocation#ALL} runs it on all members concurrently. */
-    WorkloadResult run(WorkloadLocation place, WorkloadSpec task) throws BenchmarkFailedException, InterruptedException {
+    WorkloadResult run(WorkloadLocation place, WorkloadSpec task)
+            throws BenchmarkFailedException, InterruptedException {
         fill(task.type(), task.valueBytes(), task.keys());
         List<NodeProcess> chosen = place == WorkloadLocation.ALL ? nodes : List.of(node(place));
         for (NodeProcess node : chosen) {
@@ -283,7 +293,8 @@ final class ProcessCluster implements AutoCloseable {
                 return node;
             }
         }
-        throw new BenchmarkFailedException(candidate.title() + " has no " + role.name().toLowerCase(Locale.ROOT));
+        throw new BenchmarkFailedException(
+                candidate.title() + " has no " + role.name().toLowerCase(Locale.ROOT));
     }
 
     /** Returns the first member's used heap. */

@@ -2,10 +2,10 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
-import io.concordcache.benchmarks.member.WorkloadSpec;
-import io.concordcache.benchmarks.member.WorkloadResult;
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.benchmarks.member.WorkloadResult;
+import io.concordcache.benchmarks.member.WorkloadSpec;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,9 +41,11 @@ final class PutCostBenchmark {
         return all;
     }
 
-    private List<Figure> measure(ProcessCluster cluster) throws BenchmarkFailedException, InterruptedException, IOException {
+    private List<Figure> measure(ProcessCluster cluster)
+            throws BenchmarkFailedException, InterruptedException, IOException {
         WorkloadLocation place = cluster.candidate().hasLeader() ? WorkloadLocation.LEADER : WorkloadLocation.ANY;
-        WorkloadStep one = new WorkloadStep(OperationType.PUT, ValueType.STRING, WorkloadStep.VALUE_BYTES, 1, WorkloadStep.Where.ONE);
+        WorkloadStep one = new WorkloadStep(
+                OperationType.PUT, ValueType.STRING, WorkloadStep.VALUE_BYTES, 1, WorkloadStep.Where.ONE);
         // A single thread puts too slowly to warm up the JIT compilers of this many JVMs.
         double warmUp = WarmUp.run(cluster, place, List.of(WorkloadStep.MANY_PUTS, one));
         progress.accept("warm after %.0f s".formatted(warmUp));

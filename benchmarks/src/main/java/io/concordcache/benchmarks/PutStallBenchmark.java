@@ -3,10 +3,10 @@ package io.concordcache.benchmarks;
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
 import io.concordcache.benchmarks.member.GcLog;
-import io.concordcache.benchmarks.member.WorkloadSpec;
-import io.concordcache.benchmarks.member.WorkloadResult;
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.benchmarks.member.WorkloadResult;
+import io.concordcache.benchmarks.member.WorkloadSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +35,8 @@ final class PutStallBenchmark {
         for (int members : MEMBERS) {
             for (String durability : DURABILITIES) {
                 List<String> arguments = List.of("-Dbenchmarks.durability=" + durability);
-                try (ProcessCluster cluster = ProcessCluster.start(launcher, SystemUnderTest.CONCORD, members, "1g", arguments)) {
+                try (ProcessCluster cluster =
+                        ProcessCluster.start(launcher, SystemUnderTest.CONCORD, members, "1g", arguments)) {
                     for (int threads : THREADS) {
                         List<Figure> figures = measure(cluster, durability, threads);
                         progress.accept(figures.get(0).row() + ": measured");
@@ -48,7 +49,9 @@ final class PutStallBenchmark {
     }
 
     private static WorkloadSpec task(int threads, double seconds) {
-        return new WorkloadStep(OperationType.PUT, ValueType.STRING, WorkloadStep.VALUE_BYTES, threads, WorkloadStep.Where.ONE).task(seconds);
+        return new WorkloadStep(
+                        OperationType.PUT, ValueType.STRING, WorkloadStep.VALUE_BYTES, threads, WorkloadStep.Where.ONE)
+                .task(seconds);
     }
 
     private List<Figure> measure(ProcessCluster cluster, String durability, int threads)

@@ -1,15 +1,15 @@
 package io.concordcache.benchmarks;
 
+import io.concordcache.benchmarks.Chart.Line;
+import io.concordcache.benchmarks.Chart.Point;
+import io.concordcache.benchmarks.Chart.Tick;
 import io.concordcache.benchmarks.ReportElement.Charts;
 import io.concordcache.benchmarks.ReportElement.Code;
 import io.concordcache.benchmarks.ReportElement.Heading;
 import io.concordcache.benchmarks.ReportElement.Table;
 import io.concordcache.benchmarks.ReportElement.Text;
-import io.concordcache.benchmarks.Chart.Line;
-import io.concordcache.benchmarks.Chart.Point;
-import io.concordcache.benchmarks.Chart.Tick;
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.ValueType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -57,7 +57,8 @@ final class ReportRenderer {
 
     /** Returns a self-contained HTML page. */
     static String html(Results results) {
-        String body = new ReportRenderer(results).blocks.stream().map(ReportElement::toHtml).collect(Collectors.joining("\n"));
+        String body = new ReportRenderer(results)
+                .blocks.stream().map(ReportElement::toHtml).collect(Collectors.joining("\n"));
         return resource("page.html").replace("TITLE", TITLE).replace("BODY", body);
     }
 
@@ -113,16 +114,20 @@ final class ReportRenderer {
     // Charts
 
     private void charts() {
-        Predicate<SeriesKey> put = series -> series.work() == OperationType.PUT && series.valueBytes() == WorkloadStep.VALUE_BYTES;
+        Predicate<SeriesKey> put =
+                series -> series.work() == OperationType.PUT && series.valueBytes() == WorkloadStep.VALUE_BYTES;
         Predicate<SeriesKey> main = series ->
                 series.members() == results.members() || series.candidate().isLocal();
         Predicate<SeriesKey> one = series -> series.threads() == 1 && series.type() == ValueType.STRING;
         List<Chart> charts = new ArrayList<>();
         charts.add(latencies(
                 "get hit, 1 thread: latency",
-                main.and(one).and(series -> series.work() == OperationType.GET && series.valueBytes() == WorkloadStep.VALUE_BYTES)));
+                main.and(one)
+                        .and(series -> series.work() == OperationType.GET
+                                && series.valueBytes() == WorkloadStep.VALUE_BYTES)));
         charts.add(latencies("put, 1 thread: latency", main.and(one).and(put)));
-        charts.add(against("puts per second by thread count", "threads", main.and(put), SeriesKey::threads, ReportRenderer::log2));
+        charts.add(against(
+                "puts per second by thread count", "threads", main.and(put), SeriesKey::threads, ReportRenderer::log2));
         charts.add(against(
                 "puts per second, 1 thread, by cluster size",
                 "members",
@@ -292,8 +297,8 @@ final class ReportRenderer {
             return;
         }
         blocks.add(new Heading(2, "GC pauses"));
-        blocks.add(new Text(
-                "G1, while 64 threads put on one member; includes all members of a system and all rounds."));
+        blocks.add(
+                new Text("G1, while 64 threads put on one member; includes all members of a system and all rounds."));
         Map<String, List<Results.Pauses>> groups = results.pauses().stream()
                 .collect(Collectors.groupingBy(
                         pauses -> pauses.candidate().title() + "|" + pauses.members(),

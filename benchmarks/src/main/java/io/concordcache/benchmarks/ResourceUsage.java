@@ -80,10 +80,12 @@ record ResourceUsage(long wakeUps, long calls, long nanos, long bytes) {
     }
 
     private ResourceUsage plus(ResourceUsage other) {
-        return new ResourceUsage(wakeUps + other.wakeUps, calls + other.calls, nanos + other.nanos, bytes + other.bytes);
+        return new ResourceUsage(
+                wakeUps + other.wakeUps, calls + other.calls, nanos + other.nanos, bytes + other.bytes);
     }
 
     ResourceUsage since(ResourceUsage before) {
-        return new ResourceUsage(wakeUps - before.wakeUps, calls - before.calls, nanos - before.nanos, bytes - before.bytes);
+        return new ResourceUsage(
+                wakeUps - before.wakeUps, calls - before.calls, nanos - before.nanos, bytes - before.bytes);
     }
 }

@@ -2,8 +2,8 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.ValueType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,17 +46,28 @@ final class ResultComparison {
     private List<Figure> others() {
         List<Figure> figures = new ArrayList<>();
         for (Results.Measured system : results.systems()) {
-            for (WorkloadLocation place : List.of(WorkloadLocation.LEADER, WorkloadLocation.FOLLOWER, WorkloadLocation.ANY, WorkloadLocation.CLIENT)) {
-                boolean isItsPlace = place == WorkloadLocation.CLIENT || system.candidate().hasLeader() == (place != WorkloadLocation.ANY);
+            for (WorkloadLocation place : List.of(
+                    WorkloadLocation.LEADER,
+                    WorkloadLocation.FOLLOWER,
+                    WorkloadLocation.ANY,
+                    WorkloadLocation.CLIENT)) {
+                boolean isItsPlace = place == WorkloadLocation.CLIENT
+                        || system.candidate().hasLeader() == (place != WorkloadLocation.ANY);
                 if (system.candidate().isLocal() || !isItsPlace) {
                     continue;
                 }
                 String row = (system.candidate().title() + " " + system.version()).strip()
                         + (place.isOneOfSeveral() ? ", " + place : "");
                 for (WorkloadStep step : WorkloadStep.CLUSTER) {
-                    boolean isAll = step.work() == OperationType.MIXED && (place == WorkloadLocation.LEADER || place == WorkloadLocation.ANY);
-                    SeriesKey ours = series(SystemUnderTest.CONCORD, step, isAll ? WorkloadLocation.ALL : WorkloadLocation.LEADER, results.members());
-                    SeriesKey theirs = series(system.candidate(), step, isAll ? WorkloadLocation.ALL : place, results.members());
+                    boolean isAll = step.work() == OperationType.MIXED
+                            && (place == WorkloadLocation.LEADER || place == WorkloadLocation.ANY);
+                    SeriesKey ours = series(
+                            SystemUnderTest.CONCORD,
+                            step,
+                            isAll ? WorkloadLocation.ALL : WorkloadLocation.LEADER,
+                            results.members());
+                    SeriesKey theirs =
+                            series(system.candidate(), step, isAll ? WorkloadLocation.ALL : place, results.members());
                     add(
                             figures,
                             row,
@@ -108,7 +119,8 @@ final class ResultComparison {
      * systems.
      */
     private OptionalDouble growth(SystemUnderTest candidate, int members) {
-        WorkloadStep put = new WorkloadStep(OperationType.PUT, ValueType.STRING, WorkloadStep.VALUE_BYTES, 1, WorkloadStep.Where.ONE);
+        WorkloadStep put = new WorkloadStep(
+                OperationType.PUT, ValueType.STRING, WorkloadStep.VALUE_BYTES, 1, WorkloadStep.Where.ONE);
         List<Sample> samples =
                 results.of(series(candidate, put, put.places(candidate).get(0), members));
         List<Sample> last =

@@ -19,7 +19,9 @@ record Results(Setup setup, List<Measured> systems, List<Sample> samples, List<H
      * @param notRun why it was skipped or aborted, or null if it completed
      */
     record Measured(
-            SystemUnderTest candidate, String version, @Nullable String notRun) {}
+            SystemUnderTest candidate,
+            String version,
+            @Nullable String notRun) {}
 
     /**
      * The environment and parameters of the run.
@@ -36,7 +38,12 @@ record Results(Setup setup, List<Measured> systems, List<Sample> samples, List<H
 
     /** The GC pauses of all members during one round of full write load. */
     record Pauses(
-            SystemUnderTest candidate, int members, double seconds, int count, double totalMillis, double longestMillis) {}
+            SystemUnderTest candidate,
+            int members,
+            double seconds,
+            int count,
+            double totalMillis,
+            double longestMillis) {}
 
     String toJson() {
         return GSON.toJson(this);

@@ -2,9 +2,9 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
-import io.concordcache.benchmarks.member.WorkloadResult;
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.benchmarks.member.WorkloadResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,8 +14,10 @@ final class ScaleOutBenchmark {
     private static final int BEFORE = 3;
     private static final int AFTER = 9;
     private static final int ROUNDS = 3;
-    private static final WorkloadStep PUT = new WorkloadStep(OperationType.PUT, ValueType.STRING, WorkloadStep.VALUE_BYTES, 1, WorkloadStep.Where.ONE);
-    private static final WorkloadStep GET = new WorkloadStep(OperationType.GET, ValueType.STRING, WorkloadStep.VALUE_BYTES, 1, WorkloadStep.Where.ONE);
+    private static final WorkloadStep PUT =
+            new WorkloadStep(OperationType.PUT, ValueType.STRING, WorkloadStep.VALUE_BYTES, 1, WorkloadStep.Where.ONE);
+    private static final WorkloadStep GET =
+            new WorkloadStep(OperationType.GET, ValueType.STRING, WorkloadStep.VALUE_BYTES, 1, WorkloadStep.Where.ONE);
 
     private final LaunchConfigFactory launcher;
     private final double seconds;
@@ -29,7 +31,9 @@ final class ScaleOutBenchmark {
 
     List<Figure> run() throws BenchmarkFailedException, InterruptedException {
         NodeProcess.Launch member = launcher.member(
-                SystemUnderTest.CONCORD, "512m", List.of("-Dbenchmarks.voters=" + BEFORE, "-Dbenchmarks.durability=memory"));
+                SystemUnderTest.CONCORD,
+                "512m",
+                List.of("-Dbenchmarks.voters=" + BEFORE, "-Dbenchmarks.durability=memory"));
         try (ProcessCluster cluster = ProcessCluster.start(launcher, SystemUnderTest.CONCORD, BEFORE, AFTER, member)) {
             List<Figure> all = new ArrayList<>(measure(cluster));
             while (cluster.members() < AFTER) {
@@ -46,13 +50,22 @@ final class ScaleOutBenchmark {
         progress.accept("%d members are warm after %.0f s".formatted(cluster.members(), warmUp));
         String column = cluster.members() + " members";
         return List.of(
-                new Figure("put on the leader", column, median(cluster, WorkloadLocation.LEADER, PUT), Unit.NANOSECONDS),
-                new Figure("put on the newest member", column, median(cluster, WorkloadLocation.NEWEST, PUT), Unit.NANOSECONDS),
                 new Figure(
-                        "get hit on the newest member", column, median(cluster, WorkloadLocation.NEWEST, GET), Unit.NANOSECONDS));
+                        "put on the leader", column, median(cluster, WorkloadLocation.LEADER, PUT), Unit.NANOSECONDS),
+                new Figure(
+                        "put on the newest member",
+                        column,
+                        median(cluster, WorkloadLocation.NEWEST, PUT),
+                        Unit.NANOSECONDS),
+                new Figure(
+                        "get hit on the newest member",
+                        column,
+                        median(cluster, WorkloadLocation.NEWEST, GET),
+                        Unit.NANOSECONDS));
     }
 
-    private double median(ProcessCluster cluster, WorkloadLocation place, WorkloadStep step) throws BenchmarkFailedException, InterruptedException {
+    private double median(ProcessCluster cluster, WorkloadLocation place, WorkloadStep step)
+            throws BenchmarkFailedException, InterruptedException {
         List<Double> medians = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
             WorkloadResult done = cluster.run(place, step.task(seconds));

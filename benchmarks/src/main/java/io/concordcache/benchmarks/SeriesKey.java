@@ -1,7 +1,7 @@
 package io.concordcache.benchmarks;
 
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.ValueType;
 
 /**
  * Identifies a measurement that is repeated in each round.
@@ -10,7 +10,14 @@ import io.concordcache.benchmarks.member.OperationType;
  * @param threads the threads on each member under load
  * @param valueBytes the value size
  */
-record SeriesKey(SystemUnderTest candidate, OperationType work, ValueType type, WorkloadLocation place, int members, int threads, int valueBytes) {
+record SeriesKey(
+        SystemUnderTest candidate,
+        OperationType work,
+        ValueType type,
+        WorkloadLocation place,
+        int members,
+        int threads,
+        int valueBytes) {
 
     WorkloadStep step() {
         return new WorkloadStep(work, type, valueBytes, threads, WorkloadStep.Where.ONE);

@@ -2,9 +2,9 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
-import io.concordcache.benchmarks.member.WorkloadResult;
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.benchmarks.member.WorkloadResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,9 +18,10 @@ import java.util.function.Consumer;
 final class SpringSessionBenchmark {
     private static final int MEMBERS = 3;
     private static final int ROUNDS = 5;
-    private static final WorkloadStep READ =
-            new WorkloadStep(OperationType.GET_ONE, ValueType.STRING, WorkloadStep.VALUE_BYTES, 1, WorkloadStep.Where.EACH_ROLE);
-    private static final WorkloadStep SAVE = new WorkloadStep(OperationType.PUT, ValueType.STRING, WorkloadStep.VALUE_BYTES, 1, WorkloadStep.Where.EACH_ROLE);
+    private static final WorkloadStep READ = new WorkloadStep(
+            OperationType.GET_ONE, ValueType.STRING, WorkloadStep.VALUE_BYTES, 1, WorkloadStep.Where.EACH_ROLE);
+    private static final WorkloadStep SAVE = new WorkloadStep(
+            OperationType.PUT, ValueType.STRING, WorkloadStep.VALUE_BYTES, 1, WorkloadStep.Where.EACH_ROLE);
 
     private final LaunchConfigFactory launcher;
     private final double seconds;
@@ -47,7 +48,8 @@ final class SpringSessionBenchmark {
         }
     }
 
-    private ProcessCluster start(SystemUnderTest system, int members, String adapter) throws BenchmarkFailedException, InterruptedException {
+    private ProcessCluster start(SystemUnderTest system, int members, String adapter)
+            throws BenchmarkFailedException, InterruptedException {
         return ProcessCluster.start(launcher, system, members, members, launcher.sessions(system, adapter));
     }
 

@@ -18,7 +18,8 @@ import java.util.function.Consumer;
 
 /** Counts the stale reads of {@link LoadRace} on three members, one system at a time. */
 final class StaleReadBenchmark {
-    static final List<SystemUnderTest> SYSTEMS = List.of(SystemUnderTest.CONCORD, SystemUnderTest.HAZELCAST, SystemUnderTest.INFINISPAN);
+    static final List<SystemUnderTest> SYSTEMS =
+            List.of(SystemUnderTest.CONCORD, SystemUnderTest.HAZELCAST, SystemUnderTest.INFINISPAN);
 
     private static final int MEMBERS = 3;
     private static final int WARM_UP_ROUNDS = 3;
@@ -39,7 +40,8 @@ final class StaleReadBenchmark {
     private final Duration time;
     private final Consumer<String> progress;
 
-    StaleReadBenchmark(LaunchConfigFactory launcher, List<SystemUnderTest> systems, double seconds, Consumer<String> progress) {
+    StaleReadBenchmark(
+            LaunchConfigFactory launcher, List<SystemUnderTest> systems, double seconds, Consumer<String> progress) {
         this.launcher = launcher;
         this.systems = systems;
         this.time = Duration.ofMillis(Math.round(seconds * 1000));

@@ -2,12 +2,12 @@ package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
-import io.concordcache.benchmarks.member.WorkloadRunner;
 import io.concordcache.benchmarks.member.NamespaceRelay;
-import io.concordcache.benchmarks.member.RepeatedPut;
-import io.concordcache.benchmarks.member.WorkloadResult;
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.RepeatedPut;
+import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.benchmarks.member.WorkloadResult;
+import io.concordcache.benchmarks.member.WorkloadRunner;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -66,8 +66,9 @@ final class UnresponsiveClientBenchmark {
             cluster.await();
             NodeProcess writer = cluster.client("writer", client);
             writer.ask("fill " + ValueType.STRING + " " + WorkloadStep.VALUE_BYTES + " " + KEYS, TIMEOUT);
-            double longest =
-                    write(writer, WorkloadRunner.key(0), WARM_UP_MILLIS).latencies().getMaxValue();
+            double longest = write(writer, WorkloadRunner.key(0), WARM_UP_MILLIS)
+                    .latencies()
+                    .getMaxValue();
             progress.accept("the longest put of the warm-up took " + FigureFormatter.time(longest));
             for (Event event : Event.values()) {
                 if (event == Event.CUT_OFF && !canIsolate()) {
@@ -105,7 +106,8 @@ final class UnresponsiveClientBenchmark {
                         == 0;
     }
 
-    private static Histogram measure(Event event, ProcessCluster cluster, NodeProcess.Launch launch, String key, NodeProcess writer)
+    private static Histogram measure(
+            Event event, ProcessCluster cluster, NodeProcess.Launch launch, String key, NodeProcess writer)
             throws BenchmarkFailedException, InterruptedException, IOException {
         if (event != Event.CUT_OFF) {
             NodeProcess client = cluster.client(event.title + " client", launch);
@@ -139,7 +141,8 @@ final class UnresponsiveClientBenchmark {
         }
     }
 
-    private static WorkloadResult write(NodeProcess writer, String key, long millis) throws BenchmarkFailedException, InterruptedException {
+    private static WorkloadResult write(NodeProcess writer, String key, long millis)
+            throws BenchmarkFailedException, InterruptedException {
         String put = "put " + new RepeatedPut(key, WorkloadStep.VALUE_BYTES, millis).toLine();
         return WorkloadResult.of(writer.ask(put, TIMEOUT.plusMillis(millis)));
     }

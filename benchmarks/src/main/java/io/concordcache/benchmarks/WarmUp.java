@@ -21,7 +21,8 @@ final class WarmUp {
     }
 
     /** Runs the steps in turn until compilation settles or a few minutes have passed. Returns the elapsed seconds. */
-    static double run(ProcessCluster cluster, WorkloadLocation place, List<WorkloadStep> steps) throws BenchmarkFailedException, InterruptedException {
+    static double run(ProcessCluster cluster, WorkloadLocation place, List<WorkloadStep> steps)
+            throws BenchmarkFailedException, InterruptedException {
         return run(cluster, seconds -> {
             for (WorkloadStep step : steps) {
                 cluster.run(place, step.task(seconds / steps.size()));

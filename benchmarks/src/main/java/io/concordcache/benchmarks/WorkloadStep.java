@@ -1,8 +1,8 @@
 package io.concordcache.benchmarks;
 
-import io.concordcache.benchmarks.member.WorkloadSpec;
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.benchmarks.member.WorkloadSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -31,9 +31,12 @@ record WorkloadStep(OperationType work, ValueType type, int valueBytes, int thre
         ALL
     }
 
-    private static final WorkloadStep GET = new WorkloadStep(OperationType.GET, ValueType.STRING, VALUE_BYTES, 1, Where.EACH_ROLE_AND_CLIENT);
-    private static final WorkloadStep GET_LIST = new WorkloadStep(OperationType.GET, ValueType.LIST, VALUE_BYTES, 1, Where.EACH_ROLE);
-    static final WorkloadStep PUT = new WorkloadStep(OperationType.PUT, ValueType.STRING, VALUE_BYTES, 1, Where.EACH_ROLE_AND_CLIENT);
+    private static final WorkloadStep GET =
+            new WorkloadStep(OperationType.GET, ValueType.STRING, VALUE_BYTES, 1, Where.EACH_ROLE_AND_CLIENT);
+    private static final WorkloadStep GET_LIST =
+            new WorkloadStep(OperationType.GET, ValueType.LIST, VALUE_BYTES, 1, Where.EACH_ROLE);
+    static final WorkloadStep PUT =
+            new WorkloadStep(OperationType.PUT, ValueType.STRING, VALUE_BYTES, 1, Where.EACH_ROLE_AND_CLIENT);
     private static final WorkloadStep PUT_64 =
             new WorkloadStep(OperationType.PUT, ValueType.STRING, VALUE_BYTES, 64, Where.EACH_ROLE_AND_CLIENT);
 
@@ -52,11 +55,14 @@ record WorkloadStep(OperationType work, ValueType type, int valueBytes, int thre
     /** The steps for a single node. */
     static final List<WorkloadStep> ALONE = List.of(GET, PUT, PUT_64);
 
-    static final WorkloadStep MANY_PUTS = new WorkloadStep(OperationType.PUT, ValueType.STRING, VALUE_BYTES, 64, Where.ONE);
-    static final WorkloadStep MANY_PUTS_OF_CLIENT = new WorkloadStep(OperationType.PUT, ValueType.STRING, VALUE_BYTES, 64, Where.CLIENT);
+    static final WorkloadStep MANY_PUTS =
+            new WorkloadStep(OperationType.PUT, ValueType.STRING, VALUE_BYTES, 64, Where.ONE);
+    static final WorkloadStep MANY_PUTS_OF_CLIENT =
+            new WorkloadStep(OperationType.PUT, ValueType.STRING, VALUE_BYTES, 64, Where.CLIENT);
 
     /** The steps that compare cluster sizes. */
-    static final List<WorkloadStep> GROWTH = List.of(new WorkloadStep(OperationType.PUT, ValueType.STRING, VALUE_BYTES, 1, Where.ONE));
+    static final List<WorkloadStep> GROWTH =
+            List.of(new WorkloadStep(OperationType.PUT, ValueType.STRING, VALUE_BYTES, 1, Where.ONE));
 
     /** Returns the steps that measure a cluster's throughput against threads and value size. */
     static List<WorkloadStep> sweep() {
@@ -84,7 +90,9 @@ record WorkloadStep(OperationType work, ValueType type, int valueBytes, int thre
     }
 
     private static List<WorkloadLocation> roles(SystemUnderTest candidate) {
-        return candidate.hasLeader() ? List.of(WorkloadLocation.LEADER, WorkloadLocation.FOLLOWER) : List.of(WorkloadLocation.ANY);
+        return candidate.hasLeader()
+                ? List.of(WorkloadLocation.LEADER, WorkloadLocation.FOLLOWER)
+                : List.of(WorkloadLocation.ANY);
     }
 
     private static List<WorkloadLocation> client(SystemUnderTest candidate) {

@@ -2,8 +2,8 @@ package io.concordcache.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.ValueType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,8 @@ class BenchmarkDriverIT {
                 false);
         Results.Setup setup = new Results.Setup("today", "here", "JDK", "benchmarks/run", 1, 0.1, options.warmUp());
         Results results;
-        try (BenchmarkDriver driver = new BenchmarkDriver(options, new LaunchConfigFactory(Path.of("none"), CpuAffinity.SHARED), said::add)) {
+        try (BenchmarkDriver driver =
+                new BenchmarkDriver(options, new LaunchConfigFactory(Path.of("none"), CpuAffinity.SHARED), said::add)) {
             results = driver.run(setup);
         }
         assertThat(results.series())
@@ -54,7 +55,9 @@ class BenchmarkDriverIT {
     @Test
     @Tag("long")
     void findsTheLongestPutOfEachDurability() throws Exception {
-        List<FigureTable.Figure> figures = new PutStallBenchmark(new LaunchConfigFactory(Path.of("none"), CpuAffinity.SHARED), 0.1, said::add).run();
+        List<FigureTable.Figure> figures = new PutStallBenchmark(
+                        new LaunchConfigFactory(Path.of("none"), CpuAffinity.SHARED), 0.1, said::add)
+                .run();
         assertThat(figures.stream().map(FigureTable.Figure::row).distinct())
                 .hasSize(12)
                 .allMatch(row -> row.matches("[13] members?, `(memory|disk|fsync)`, (1|64) threads?"));
@@ -64,7 +67,8 @@ class BenchmarkDriverIT {
     @Test
     @Tag("long")
     void measuresNewlyStartedServers(@TempDir Path root) throws Exception {
-        List<FigureTable.Figure> figures = new ColdStartBenchmark(withServer(root), List.of(SystemUnderTest.CONCORD), 1.5, said::add).run(true);
+        List<FigureTable.Figure> figures =
+                new ColdStartBenchmark(withServer(root), List.of(SystemUnderTest.CONCORD), 1.5, said::add).run(true);
         assertThat(figures)
                 .hasSize(24)
                 .allSatisfy(figure -> assertThat(figure.value()).isPositive());
@@ -74,7 +78,8 @@ class BenchmarkDriverIT {
     @Test
     @Tag("long")
     void measuresNearCacheReadsAndWrites(@TempDir Path root) throws Exception {
-        List<FigureTable.Figure> figures = new NearCacheBenchmark(withServer(root), List.of(SystemUnderTest.CONCORD), 0.1, said::add).run();
+        List<FigureTable.Figure> figures =
+                new NearCacheBenchmark(withServer(root), List.of(SystemUnderTest.CONCORD), 0.1, said::add).run();
         assertThat(figures)
                 .hasSizeBetween(13, 14) // the last one needs root
                 .allSatisfy(figure -> assertThat(figure.value()).isPositive());
@@ -85,7 +90,8 @@ class BenchmarkDriverIT {
     @Tag("long")
     void findsStaleReadsOnlyWhereLoadsAreNotGuarded() throws Exception {
         LaunchConfigFactory launcher = new LaunchConfigFactory(Path.of("none"), CpuAffinity.SHARED);
-        List<FigureTable.Figure> figures = new StaleReadBenchmark(launcher, List.of(SystemUnderTest.CONCORD), 1, said::add).run();
+        List<FigureTable.Figure> figures =
+                new StaleReadBenchmark(launcher, List.of(SystemUnderTest.CONCORD), 1, said::add).run();
         assertThat(figures)
                 .filteredOn(figure -> figure.column().contains("stale") && figure.value() > 0)
                 .extracting(FigureTable.Figure::row)
@@ -100,7 +106,8 @@ class BenchmarkDriverIT {
         return new LaunchConfigFactory(Files.createDirectories(root.resolve("benchmarks/peers")), CpuAffinity.SHARED);
     }
 
-    private static SeriesKey series(SystemUnderTest candidate, OperationType work, WorkloadLocation place, int members, int threads) {
+    private static SeriesKey series(
+            SystemUnderTest candidate, OperationType work, WorkloadLocation place, int members, int threads) {
         return new SeriesKey(candidate, work, ValueType.STRING, place, members, threads, WorkloadStep.VALUE_BYTES);
     }
 

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
 import io.concordcache.benchmarks.member.FixedRateWorkload;
-import io.concordcache.benchmarks.member.WorkloadResult;
-import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.benchmarks.member.OperationType;
+import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.benchmarks.member.WorkloadResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -101,9 +101,23 @@ class PageTest {
     @Test
     void clientIsComparedWithTheLeader() throws IOException {
         Results results = results();
-        SeriesKey put = new SeriesKey(SystemUnderTest.CONCORD, OperationType.PUT, ValueType.STRING, WorkloadLocation.LEADER, 3, 1, WorkloadStep.VALUE_BYTES);
+        SeriesKey put = new SeriesKey(
+                SystemUnderTest.CONCORD,
+                OperationType.PUT,
+                ValueType.STRING,
+                WorkloadLocation.LEADER,
+                3,
+                1,
+                WorkloadStep.VALUE_BYTES);
         Sample sample = results.of(put).get(0);
-        SeriesKey client = new SeriesKey(SystemUnderTest.CONCORD, OperationType.PUT, ValueType.STRING, WorkloadLocation.CLIENT, 3, 1, WorkloadStep.VALUE_BYTES);
+        SeriesKey client = new SeriesKey(
+                SystemUnderTest.CONCORD,
+                OperationType.PUT,
+                ValueType.STRING,
+                WorkloadLocation.CLIENT,
+                3,
+                1,
+                WorkloadStep.VALUE_BYTES);
         Sample slower =
                 new Sample(client, 1, sample.perSecond() / 2, 0, sample.p50() * 4, 0, 0, 0, 1, sample.histogram());
         Results both = new Results(
@@ -127,7 +141,8 @@ class PageTest {
         Map<SystemUnderTest, FixedRateWorkload.Result> part = new EnumMap<>(Map.of(
                 SystemUnderTest.CONCORD, new FixedRateWorkload.Result(done(1000, 1000, 2000), done(100)),
                 SystemUnderTest.HAZELCAST, new FixedRateWorkload.Result(done(500), done(200))));
-        assertThat(new FigureTable("", "", "", ColdStartBenchmark.figures(List.of(part, part), 60, ", busy machine")).toMarkdown())
+        assertThat(new FigureTable("", "", "", ColdStartBenchmark.figures(List.of(part, part), 60, ", busy machine"))
+                        .toMarkdown())
                 .isEqualTo("""
                         |  | Concord, median | Hazelcast, median | Concord, p99 | Hazelcast, p99 |
                         |---|---|---|---|---|
@@ -147,7 +162,8 @@ class PageTest {
                         NearCacheBenchmark.Kind.HAZELCAST, List.of(90_000.0, 80_000.0, 70_000.0))),
                 NearCacheBenchmark.Row.FIRST_READS,
                 new EnumMap<>(Map.of(NearCacheBenchmark.Kind.CONCORD, List.of(60_000.0)))));
-        assertThat(new FigureTable("", "", "", NearCacheBenchmark.figures(rounds)).toMarkdown()).isEqualTo("""
+        assertThat(new FigureTable("", "", "", NearCacheBenchmark.figures(rounds)).toMarkdown())
+                .isEqualTo("""
                         |  | Concord | Hazelcast |
                         |---|---|---|
                         | get of a key that was read before, 1 thread | 300 ns | 80.0 µs |

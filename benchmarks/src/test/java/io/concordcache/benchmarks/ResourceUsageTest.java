@@ -53,7 +53,8 @@ class ResourceUsageTest {
                 "    lo: 12        3    0    0    0     0          0         0     4711       3    0    0",
                 "  eth0:1 2 3 4 5 6 7 8 9 10 11 12");
         assertThat(ResourceUsage.sent(interfaces)).isEqualTo(4711);
-        assertThat(ResourceUsage.number(List.of("Name:\tjava", "voluntary_ctxt_switches:\t42"), "voluntary_ctxt_switches:"))
+        assertThat(ResourceUsage.number(
+                        List.of("Name:\tjava", "voluntary_ctxt_switches:\t42"), "voluntary_ctxt_switches:"))
                 .isEqualTo(42);
         assertThatThrownBy(() -> ResourceUsage.number(List.of(), "syscr:")).hasMessageContaining("syscr:");
     }

@@ -231,7 +231,8 @@ final class CompoundFaults {
                 .filter(said -> said.startsWith("ok "))
                 .mapToLong(said -> Long.parseLong(said.substring(3)))
                 .sum();
-        FaultInjector.await("the cache " + cache + " is destroyed", RECALL_SECONDS, () -> ok(leader, "destroy " + cache));
+        FaultInjector.await(
+                "the cache " + cache + " is destroyed", RECALL_SECONDS, () -> ok(leader, "destroy " + cache));
         return new Injected(
                 id,
                 healed,

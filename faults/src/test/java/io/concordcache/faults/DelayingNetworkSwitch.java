@@ -47,7 +47,8 @@ final class DelayingNetworkSwitch {
     /**
      * Takes over from the bridge for these hosts, with its script in {@code directory}. Unlisted links have no delay.
      */
-    DelayingNetworkSwitch(Network network, List<Integer> hosts, List<Link> links, long seed, Path directory) throws IOException {
+    DelayingNetworkSwitch(Network network, List<Integer> hosts, List<Link> links, long seed, Path directory)
+            throws IOException {
         this.network = network;
         this.hosts = List.copyOf(hosts);
         Path program = FailingDisk.resource("links.py", directory);

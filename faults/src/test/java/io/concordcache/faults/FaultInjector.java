@@ -28,7 +28,7 @@ final class FaultInjector {
     private static final long DELAY_MILLIS = 1_500;
     private static final long IO_ERROR_MILLIS = 1_000;
     private static final long WRITE_SECONDS = 30;
-    private static final String STARTS_AGAIN = "starting the member in";
+    private static final String RESTARTING = "restarting the member in";
     private static final long ADMIN_SECONDS = 90;
     private static final long LEADER_SECONDS = 60;
 
@@ -327,13 +327,15 @@ final class FaultInjector {
         int most = 5 + (int) (45 * fault.strength());
         double twice = 1 + 9 * fault.strength();
         List<DelayingNetworkSwitch.Link> slow = oneWay(nodes.all(), nodes.all()).stream()
-                .map(link -> new DelayingNetworkSwitch.Link(nodes.host(link.from), nodes.host(link.to), 0, most, twice, false))
+                .map(link -> new DelayingNetworkSwitch.Link(
+                        nodes.host(link.from), nodes.host(link.to), 0, most, twice, false))
                 .toList();
         return through(slow, "all", fault);
     }
 
     private Injected through(List<DelayingNetworkSwitch.Link> links, String target, Fault fault) throws IOException {
-        DelayingNetworkSwitch slow = new DelayingNetworkSwitch(nodes.network(), nodes.hosts(), links, fault.at(), nodes.directory());
+        DelayingNetworkSwitch slow =
+                new DelayingNetworkSwitch(nodes.network(), nodes.hosts(), links, fault.at(), nodes.directory());
         pause(Math.max(DELAY_MILLIS, fault.lengthMillis()));
         String did = slow.end();
         return new Injected(target, System.nanoTime(), did);
@@ -448,7 +450,7 @@ final class FaultInjector {
         FailingDisk disk = nodes.failingDisk(id);
         FailingDisk.Error error = fault.strength() < 0.5 ? FailingDisk.Error.EIO : FailingDisk.Error.ENOSPC;
         int ofThousand = 10 + (int) (490 * (2 * fault.strength() % 1));
-        int starts = nodes.logged(STARTS_AGAIN);
+        int starts = nodes.logged(RESTARTING);
         disk.fail(error, ofThousand);
         pause(Math.max(IO_ERROR_MILLIS, fault.lengthMillis()));
         int failed = disk.heal();
@@ -458,7 +460,7 @@ final class FaultInjector {
                 id,
                 healed,
                 error + " with " + ofThousand / 10.0 + " %: " + failed + " failed, restarted "
-                        + (nodes.logged(STARTS_AGAIN) - starts) + " times");
+                        + (nodes.logged(RESTARTING) - starts) + " times");
     }
 
     private void writes(String id, String how) {

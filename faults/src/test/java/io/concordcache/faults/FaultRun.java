@@ -243,7 +243,8 @@ final class FaultRun {
 
     private void inject() throws IOException {
         FaultInjector injector = new FaultInjector(nodes, judge::jump);
-        FaultPlan plan = new FaultPlan(settings.seed, settings.kinds, settings.longestMillis, settings.longestStopMillis);
+        FaultPlan plan =
+                new FaultPlan(settings.seed, settings.kinds, settings.longestMillis, settings.longestStopMillis);
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(settings.amount.seconds);
         while (System.nanoTime() - end < 0
                 && anomalies.isEmpty()

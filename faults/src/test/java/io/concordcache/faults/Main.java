@@ -132,7 +132,8 @@ final class Main {
                     .append(String.join(
                             ",", kinds.stream().map(Fault.Kind::text).toList()));
         }
-        ReadLeaseOption leased = lease != null ? lease : canary == Canary.NONE ? ReadLeaseOption.of(ofSeed) : canary.lease();
+        ReadLeaseOption leased =
+                lease != null ? lease : canary == Canary.NONE ? ReadLeaseOption.of(ofSeed) : canary.lease();
         repeat.append(" --read-lease ").append(leased.text());
         if (mode == RunMode.NIGHTLY || seconds != null) {
             repeat.append(" --seconds ").append(amount.seconds()); // one part

@@ -405,7 +405,8 @@ final class NodeMain {
         List<String> wrong = new ArrayList<>();
         caches.all().values().forEach(open -> wrong.addAll(open.watch().takeFindings()));
         if (!wrong.isEmpty()) {
-            try (OperationJournal journal = new OperationJournal(arguments.journals.resolve(arguments.session + "listeners.ops"))) {
+            try (OperationJournal journal =
+                    new OperationJournal(arguments.journals.resolve(arguments.session + "listeners.ops"))) {
                 wrong.forEach(journal::violation);
             }
         }

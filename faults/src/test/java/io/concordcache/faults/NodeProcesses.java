@@ -67,7 +67,8 @@ final class NodeProcesses implements AutoCloseable {
     private volatile boolean comeAndGo;
 
     /** @param others the number of spare hosts for other processes */
-    NodeProcesses(Path directory, Path logs, int members, int clients, int others, long seed, Canary canary, long baseNanos)
+    NodeProcesses(
+            Path directory, Path logs, int members, int clients, int others, long seed, Canary canary, long baseNanos)
             throws IOException {
         this.directory = directory;
         this.journals = Files.createDirectories(directory.resolve("journals"));

@@ -38,7 +38,8 @@ enum ReadLeaseOption {
                 .filter(each -> each.text.equals(text))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("--read-lease must be one of "
-                        + Arrays.stream(values()).map(ReadLeaseOption::text).collect(Collectors.joining(", ")) + ", not "
+                        + Arrays.stream(values()).map(ReadLeaseOption::text).collect(Collectors.joining(", "))
+                        + ", not "
                         + text));
     }
 }

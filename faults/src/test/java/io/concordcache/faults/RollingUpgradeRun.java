@@ -151,7 +151,8 @@ final class RollingUpgradeRun {
         checkFinalizeIsRefused();
         commandLines();
         lag(last, true);
-        step(last + " runs the previous release, and installed a snapshot from " + first + ", which runs the other release");
+        step(last + " runs the previous release, and installed a snapshot from " + first
+                + ", which runs the other release");
         restart(first, true, false);
         step(first + " was rolled back, with data written by this release");
         restart(first, false, true);

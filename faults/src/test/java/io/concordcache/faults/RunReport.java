@@ -280,7 +280,9 @@ record RunReport(
                         .append(", ")
                         .append(each.where)
                         .append(", at ");
-                text.append(ReportText.count(each.atMillis)).append(" ms of seed ").append(each.seed);
+                text.append(ReportText.count(each.atMillis))
+                        .append(" ms of seed ")
+                        .append(each.seed);
                 text.append("\n\n```\n").append(each.what).append("\n```\n");
             }
         }

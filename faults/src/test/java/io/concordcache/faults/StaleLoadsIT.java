@@ -2,9 +2,9 @@ package io.concordcache.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.faults.loads.LoadPath;
 import io.concordcache.faults.loads.SharedVersionLedger;
 import io.concordcache.faults.loads.SharedVersionLedger.Count;
-import io.concordcache.faults.loads.LoadPath;
 import io.concordcache.raft.core.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;

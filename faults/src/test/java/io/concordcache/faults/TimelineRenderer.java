@@ -113,7 +113,8 @@ final class TimelineRenderer {
             double from = x(fault.beganMillis() / 1e3);
             double healed = x(fault.healedMillis() / 1e3);
             String says = fault.number() + " " + fault.kind() + " of " + fault.target() + ": " + fault.beganMillis()
-                    + " to " + fault.healedMillis() + " ms, all processes responded " + fault.recoveryMillis() + " ms later"
+                    + " to " + fault.healedMillis() + " ms, all processes responded " + fault.recoveryMillis()
+                    + " ms later"
                     + (fault.note().isEmpty() ? "" : "; " + fault.note());
             rect("band " + colour(fault.kind()), from, TOP - 8, healed, bottom - TOP + 8.0, says);
             rect("after", healed, TOP - 8, x(fault.recoveredMillis() / 1e3), bottom - TOP + 8.0, says);
@@ -193,7 +194,8 @@ final class TimelineRenderer {
     private String table() {
         List<String> rows = new ArrayList<>();
         for (RunReport.Injected fault : report.faults()) {
-            rows.add("<tr><td>" + fault.number() + "<td>" + fault.kind() + "<td>" + ReportText.html(fault.target()) + "<td>"
+            rows.add("<tr><td>" + fault.number() + "<td>" + fault.kind() + "<td>" + ReportText.html(fault.target())
+                    + "<td>"
                     + fault.beganMillis() + "<td>" + (fault.healedMillis() - fault.beganMillis()) + "<td>"
                     + fault.recoveryMillis() + "<td>" + ReportText.html(fault.note()));
         }

@@ -1,15 +1,15 @@
 package io.concordcache.hibernate;
 
-import io.concordcache.raft.core.Command;
-import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.node.NodeRegistry;
-import io.concordcache.raft.config.SettingsLoader;
-import io.concordcache.raft.settings.StoreSettings;
-import java.net.URI;
 import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.raft.config.SettingsLoader;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.node.NodeRegistry;
+import io.concordcache.raft.settings.StoreSettings;
+import io.concordcache.raft.store.CacheStore;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -50,11 +50,8 @@ class TooLargeTest {
     @BeforeEach
     void open() {
         logger.addHandler(handler);
-        a = database.open(Map.of(
-                "hibernate.cache.region.factory_class",
-                "concord",
-                "hibernate.cache.concord.uri",
-                STORE));
+        a = database.open(
+                Map.of("hibernate.cache.region.factory_class", "concord", "hibernate.cache.concord.uri", STORE));
     }
 
     @AfterEach

@@ -1,13 +1,5 @@
 package io.concordcache.hibernate;
 
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
-import java.sql.DriverManager;
-import java.sql.Connection;
-import javax.sql.DataSource;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,11 +8,19 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.local.LocalStore;
 import jakarta.transaction.Synchronization;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
 import org.hibernate.SessionFactory;
 import org.hibernate.Version;
 import org.hibernate.cache.CacheException;
@@ -307,8 +307,9 @@ class UnavailableTest {
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        InvocationHandler named = (proxy, method, arguments) ->
-                method.getDeclaringClass() == Object.class ? method.invoke(handler, arguments) : handler.invoke(proxy, method, arguments);
+        InvocationHandler named = (proxy, method, arguments) -> method.getDeclaringClass() == Object.class
+                ? method.invoke(handler, arguments)
+                : handler.invoke(proxy, method, arguments);
         return type.cast(Proxy.newProxyInstance(UnavailableTest.class.getClassLoader(), new Class<?>[] {type}, named));
     }
 

@@ -1,8 +1,8 @@
 package io.concordcache.jcache;
 
 import io.concordcache.jcache.management.CacheBeans;
-import io.concordcache.jcache.operation.ExpiryEvaluator;
 import io.concordcache.jcache.operation.ExceptionTranslator;
+import io.concordcache.jcache.operation.ExpiryEvaluator;
 import io.concordcache.jcache.operation.UserCallbackFactory;
 import io.concordcache.raft.config.CacheNames;
 import io.concordcache.raft.config.CacheSettings;

@@ -87,7 +87,8 @@ final class DefinitionPoller {
     }
 
     private void pollOnce() {
-        List<CacheComponents<?, ?>> open = new ArrayList<>(); // collected first: the response may lack caches opened later
+        List<CacheComponents<?, ?>> open =
+                new ArrayList<>(); // collected first: the response may lack caches opened later
         synchronized (this) {
             managers.forEach(manager -> open.addAll(manager.openCaches()));
         }

@@ -1,9 +1,9 @@
 package io.concordcache.jcache;
 
-import io.concordcache.jcache.operation.DeadlockAwareLock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.jcache.operation.DeadlockAwareLock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

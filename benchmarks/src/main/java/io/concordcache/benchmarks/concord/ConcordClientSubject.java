@@ -2,8 +2,8 @@ package io.concordcache.benchmarks.concord;
 
 import io.concordcache.benchmarks.member.CacheAdapter;
 import io.concordcache.benchmarks.member.JCacheAdapter;
-import io.concordcache.benchmarks.member.RaftStatus;
 import io.concordcache.benchmarks.member.NodeAssignment;
+import io.concordcache.benchmarks.member.RaftStatus;
 import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
 import io.concordcache.raft.store.ClusterAdmin;
@@ -31,8 +31,9 @@ public final class ConcordClientSubject implements Subject {
     @Override
     public void start(NodeAssignment seat) {
         servers = seat.members();
-        String addresses =
-                seat.ports().stream().map(port -> NodeAssignment.HOST + ":" + port).collect(Collectors.joining(","));
+        String addresses = seat.ports().stream()
+                .map(port -> NodeAssignment.HOST + ":" + port)
+                .collect(Collectors.joining(","));
         // Clients with the same URI share connections and near caches, so make each URI unique with an unused cache
         // name.
         String own = "?caches.of-client-" + NUMBER.incrementAndGet() + ".near-cache=on";

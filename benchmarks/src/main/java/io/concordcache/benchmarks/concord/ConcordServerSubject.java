@@ -18,7 +18,8 @@ public final class ConcordServerSubject implements Subject {
     /** Returns the value of the {@code members} setting. */
     static String members(NodeAssignment seat) {
         return IntStream.range(0, seat.members())
-                .mapToObj(i -> id(i) + "=" + NodeAssignment.HOST + ":" + seat.ports().get(i))
+                .mapToObj(i ->
+                        id(i) + "=" + NodeAssignment.HOST + ":" + seat.ports().get(i))
                 .collect(Collectors.joining(","));
     }
 

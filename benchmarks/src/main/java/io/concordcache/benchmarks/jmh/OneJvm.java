@@ -1,12 +1,12 @@
 package io.concordcache.benchmarks.jmh;
 
-import io.concordcache.benchmarks.SystemUnderTest;
 import io.concordcache.benchmarks.LeftoverDirectories;
+import io.concordcache.benchmarks.SystemUnderTest;
 import io.concordcache.benchmarks.member.CacheAdapter;
-import io.concordcache.benchmarks.member.WorkloadRunner;
 import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.benchmarks.member.WorkloadRunner;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -33,8 +33,9 @@ public final class LoadRace {
     private static final long LOAD_MILLIS = 5;
     private static final long WRITE_PAUSE_MILLIS = 10;
     private static final int VALUE_LENGTH = 100;
-    private static final List<String> KEYS =
-            IntStream.range(0, MappedFileDatabase.COUNT).mapToObj("%016d"::formatted).toList();
+    private static final List<String> KEYS = IntStream.range(0, MappedFileDatabase.COUNT)
+            .mapToObj("%016d"::formatted)
+            .toList();
 
     /** How a reader fills the cache after a miss. */
     public enum Form {

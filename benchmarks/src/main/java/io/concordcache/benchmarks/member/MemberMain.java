@@ -84,7 +84,8 @@ public final class MemberMain {
             case "fill" -> {
                 ValueType type = ValueType.valueOf(words.get(1));
                 long first = words.size() > 4 ? Long.parseLong(words.get(4)) : 0;
-                WorkloadRunner.fill(cache(type), type, Integer.parseInt(words.get(2)), first, Long.parseLong(words.get(3)));
+                WorkloadRunner.fill(
+                        cache(type), type, Integer.parseInt(words.get(2)), first, Long.parseLong(words.get(3)));
                 yield "";
             }
             case "clear" -> {

@@ -149,7 +149,8 @@ public final class WorkloadRunner {
                         operations += batch;
                     }
                     case GET_NEXT -> {
-                        String key = keys[(int) (TURN.getAndIncrement() % Math.max(1, keys.length - OperationType.UNREAD))];
+                        String key =
+                                keys[(int) (TURN.getAndIncrement() % Math.max(1, keys.length - OperationType.UNREAD))];
                         now = System.nanoTime();
                         get(key);
                         now = record(now);

@@ -54,7 +54,8 @@ public final class StaleLoadApplication {
      * @throws SQLException if the database does not accept connections yet
      */
     public static void start(CacheManager manager, String url, Path ledger) throws SQLException {
-        StaleLoadApplication application = new StaleLoadApplication(new VersionTable(url), new SharedVersionLedger(ledger));
+        StaleLoadApplication application =
+                new StaleLoadApplication(new VersionTable(url), new SharedVersionLedger(ledger));
         try {
             for (LoadPath path : LoadPath.values()) {
                 application.add(path, path.open(manager, row -> application.load(path, row), application.rows));

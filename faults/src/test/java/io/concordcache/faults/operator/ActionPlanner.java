@@ -12,9 +12,9 @@ import static io.concordcache.faults.operator.MemberStep.Verb.STOP;
 import static io.concordcache.faults.operator.MemberStep.Verb.TERMINATE;
 import static io.concordcache.faults.operator.MemberStep.Verb.WIPE;
 
-import io.concordcache.faults.operator.OperatorAction.Kind;
 import io.concordcache.faults.operator.MemberInventory.Instance;
 import io.concordcache.faults.operator.MemberInventory.State;
+import io.concordcache.faults.operator.OperatorAction.Kind;
 import io.concordcache.raft.store.Member;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -35,7 +35,9 @@ final class ClusterIdChecker {
         return firsts.size() <= bootstraps
                 ? Optional.empty()
                 : violation("expected at most " + bootstraps + ", but writes were acknowledged by "
-                        + firsts.values().stream().map(ClusterIdChecker::describe).toList());
+                        + firsts.values().stream()
+                                .map(ClusterIdChecker::describe)
+                                .toList());
     }
 
     private static String describe(Ack ack) {

@@ -1,7 +1,7 @@
 package io.concordcache.faults.operator;
 
-import io.concordcache.faults.operator.OperatorHistoryChecker.Loss;
 import io.concordcache.faults.operator.MemberStep.Verb;
+import io.concordcache.faults.operator.OperatorHistoryChecker.Loss;
 import io.concordcache.faults.operator.RemedySelector.Advice;
 import io.concordcache.faults.operator.Violation.Invariant;
 import io.concordcache.raft.history.Op;
@@ -190,7 +190,12 @@ final class ClusterRun {
             }
             case RESTART, CORRECT_SEEDS -> perform(stop, start);
             case REMOVE_DIRECTORY -> perform(stop, wipe, start);
-            case ADD -> perform(stop, wipe, new MemberStep(Verb.JOIN, member, planner.members()), new MemberStep(Verb.ADD, member));
+            case ADD ->
+                perform(
+                        stop,
+                        wipe,
+                        new MemberStep(Verb.JOIN, member, planner.members()),
+                        new MemberStep(Verb.ADD, member));
         }
     }
 

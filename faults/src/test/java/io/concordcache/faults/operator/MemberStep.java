@@ -40,7 +40,8 @@ record MemberStep(Verb verb, Member member, List<Member> seeds) {
         return verb.name().toLowerCase(Locale.ROOT) + " "
                 + (seeds.isEmpty()
                         ? member.name()
-                        : brief(member) + " " + seeds.stream().map(MemberStep::brief).toList());
+                        : brief(member) + " "
+                                + seeds.stream().map(MemberStep::brief).toList());
     }
 
     private static String brief(Member member) {

@@ -22,7 +22,8 @@ class OperatorRunIT {
     void aShortRunKeepsTheInvariants() throws Exception {
         Path output = Path.of("target", "faults", "operator-it");
         Disks.delete(output);
-        ServerLauncher launcher = new ServerLauncher(Path.of("..", "server", "target", "concord"), output.resolve("temporary"));
+        ServerLauncher launcher =
+                new ServerLauncher(Path.of("..", "server", "target", "concord"), output.resolve("temporary"));
 
         ClusterRun.Result result = ClusterRun.run(SEED, ACTIONS, launcher, output, System.out::println);
 

@@ -51,7 +51,8 @@ final class Workload {
         long began = System.nanoTime();
         Reply health = server.admin().get("/health/ready");
         String problem = health.status() > 0 ? health.text("lastError") : "no response; log: " + server.outputTail();
-        HealthProbeResult probe = new HealthProbeResult(server.name(), began, health.isOk(), read(server, key), problem);
+        HealthProbeResult probe =
+                new HealthProbeResult(server.name(), began, health.isOk(), read(server, key), problem);
         probes.add(probe);
         latest.put(server, probe);
         return probe;
@@ -61,7 +62,8 @@ final class Workload {
     HealthProbeResult latest(ServerHandle server, long sinceNanos) {
         HealthProbeResult probe = latest.get(server);
         if (!server.process().isAlive()) {
-            return new HealthProbeResult(server.name(), sinceNanos, false, false, "exited; log: " + server.outputTail());
+            return new HealthProbeResult(
+                    server.name(), sinceNanos, false, false, "exited; log: " + server.outputTail());
         }
         return probe != null && probe.beganNanos() - sinceNanos >= 0
                 ? probe

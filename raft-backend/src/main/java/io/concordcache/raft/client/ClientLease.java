@@ -53,7 +53,8 @@ final class ClientLease implements MemberChannels.Listener {
         private final NearCacheMap<Bytes, LeasedNearCache.CachedRead<Entry>> map;
         private int readers;
 
-        SharedCache(LeasedNearCache.CacheView<Entry> copies, NearCacheMap<Bytes, LeasedNearCache.CachedRead<Entry>> map) {
+        SharedCache(
+                LeasedNearCache.CacheView<Entry> copies, NearCacheMap<Bytes, LeasedNearCache.CachedRead<Entry>> map) {
             this.copies = copies;
             this.map = map;
         }

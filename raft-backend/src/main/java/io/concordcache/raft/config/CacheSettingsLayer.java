@@ -41,7 +41,8 @@ public record CacheSettingsLayer(
      */
     static final Comparator<String> MOST_SPECIFIC_FIRST = Comparator.comparing(CacheSettingsLayer::isDefault)
             .thenComparing(CacheSettingsLayer::isPattern)
-            .thenComparing(Comparator.comparingLong(CacheSettingsLayer::literals).reversed())
+            .thenComparing(
+                    Comparator.comparingLong(CacheSettingsLayer::literals).reversed())
             .thenComparing(Comparator.naturalOrder());
 
     /**

@@ -158,7 +158,8 @@ public record ConcordSettings(
                 .filter(layer -> layer.matches(cacheName) || Stream.of(aliases).anyMatch(layer::matches));
     }
 
-    private static <T> @Nullable T first(List<CacheSettingsLayer> layers, Function<CacheSettingsLayer, @Nullable T> component) {
+    private static <T> @Nullable T first(
+            List<CacheSettingsLayer> layers, Function<CacheSettingsLayer, @Nullable T> component) {
         for (CacheSettingsLayer layer : layers) {
             T value = component.apply(layer);
             if (value != null) {

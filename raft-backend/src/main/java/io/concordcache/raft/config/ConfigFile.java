@@ -145,7 +145,8 @@ final class ConfigFile {
 
     static List<RawValue> parse(String file, byte[] bytes) {
         if (bytes.length > MAX_BYTES) {
-            throw new ConfigurationException(file + " is larger than 1MB, the limit for a configuration file; name another file");
+            throw new ConfigurationException(
+                    file + " is larger than 1MB, the limit for a configuration file; name another file");
         }
         try {
             return new ConfigFile(file, TextFile.decodeLeniently(bytes)).document();

@@ -279,7 +279,8 @@ public final class ClassFilter {
                 || reachable.contains(type)) {
             return Verdict.ALLOWED;
         }
-        boolean subtype = declared.stream().anyMatch(each -> !JdkClassAllowList.isJdk(each) && each.isAssignableFrom(type));
+        boolean subtype =
+                declared.stream().anyMatch(each -> !JdkClassAllowList.isJdk(each) && each.isAssignableFrom(type));
         if (subtype || patterns.matches(type) || isOrdinarySubtype(type, reachable)) {
             return Verdict.ALLOWED_WITH_FIELDS;
         }

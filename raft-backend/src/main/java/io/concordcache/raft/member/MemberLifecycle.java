@@ -67,8 +67,8 @@ final class MemberLifecycle {
 
     MemberLifecycle(MemberComponents components) {
         this.components = components;
-        this.watchdog =
-                new FatalErrorWatchdog(components.registrations.errors(), components.replicaSupervisor, components.admin);
+        this.watchdog = new FatalErrorWatchdog(
+                components.registrations.errors(), components.replicaSupervisor, components.admin);
     }
 
     MemberComponents components() {

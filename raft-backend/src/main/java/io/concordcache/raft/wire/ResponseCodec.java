@@ -385,8 +385,8 @@ public final class ResponseCodec {
     private static Response.Status readClusterWithMemory(ByteReader in) {
         List<Optional<MemoryUse>> uses =
                 readList(in, from -> Optional.ofNullable(readOptional(from, ResponseCodec::readMemory)));
-        ClusterStatus status =
-                readCluster(in, EnumCodec.read(in, ResponseTag.values(), "response")).status();
+        ClusterStatus status = readCluster(in, EnumCodec.read(in, ResponseTag.values(), "response"))
+                .status();
         if (uses.size() != status.members().size()) {
             throw new CorruptDataException(
                     "status has " + status.members().size() + " members but memory use for " + uses.size());

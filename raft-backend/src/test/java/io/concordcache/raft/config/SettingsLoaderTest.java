@@ -367,8 +367,8 @@ class SettingsLoaderTest extends LoaderFixture {
     }
 
     private static void assertMatches(String pattern, boolean expected, String... names) {
-        CacheSettingsLayer layer =
-                new CacheSettingsLayer(pattern, null, null, null, null, null, null, null, null, null, null, null, null, null);
+        CacheSettingsLayer layer = new CacheSettingsLayer(
+                pattern, null, null, null, null, null, null, null, null, null, null, null, null, null);
         assertThat(names).allMatch(name -> layer.matches(name) == expected);
     }
 

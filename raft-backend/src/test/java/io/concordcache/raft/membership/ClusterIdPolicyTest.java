@@ -27,8 +27,8 @@ class ClusterIdPolicyTest {
     }
 
     private static Decision leaderDecides(ProbeResponseBuilder... followers) {
-        MembershipDecider policy =
-                new MembershipDecider(context(A, ClusterSettings.ALL, LostMajorityPolicy.WAIT), new PeerSeedLists(THREE), 0);
+        MembershipDecider policy = new MembershipDecider(
+                context(A, ClusterSettings.ALL, LostMajorityPolicy.WAIT), new PeerSeedLists(THREE), 0);
         return policy.decide(peers(upgraded(A), followers), true, 0);
     }
 

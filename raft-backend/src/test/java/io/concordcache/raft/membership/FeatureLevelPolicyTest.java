@@ -44,8 +44,10 @@ class FeatureLevelPolicyTest {
 
     @Test
     void anOlderMemberJoinsAtLevel1Only() {
-        assertThat(FeatureLevelPolicy.joinRefusal(answer(D).of(null).build(), 1)).isNull();
-        assertThat(FeatureLevelPolicy.joinRefusal(answer(D).of(null).build(), 2)).contains("feature level 2", "upgrade it");
+        assertThat(FeatureLevelPolicy.joinRefusal(answer(D).of(null).build(), 1))
+                .isNull();
+        assertThat(FeatureLevelPolicy.joinRefusal(answer(D).of(null).build(), 2))
+                .contains("feature level 2", "upgrade it");
         assertThat(FeatureLevelPolicy.joinRefusal(answer(D).build(), 2)).isNull();
     }
 }

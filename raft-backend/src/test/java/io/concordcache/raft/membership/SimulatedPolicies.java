@@ -11,7 +11,8 @@ import java.util.Set;
 
 /** The decisions that the simulation takes from the product. A canary overrides one of them. */
 class SimulatedPolicies {
-    Decision decide(MembershipDecider policy, MemberContext context, ProbeResults peers, boolean hasGroup, long nowNanos) {
+    Decision decide(
+            MembershipDecider policy, MemberContext context, ProbeResults peers, boolean hasGroup, long nowNanos) {
         return policy.decide(peers, hasGroup, nowNanos);
     }
 

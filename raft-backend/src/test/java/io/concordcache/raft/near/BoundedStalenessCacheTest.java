@@ -15,8 +15,8 @@ class BoundedStalenessCacheTest {
     private static final Bytes KEY = Bytes.wrap(new byte[] {1});
     private static final long BOUND = 1_000_000_000;
 
-    private final BoundedStalenessCache copies =
-            new BoundedStalenessCache(new NearBounds(10, Duration.ofNanos(BOUND)), new NearCachePool(() -> Long.MAX_VALUE));
+    private final BoundedStalenessCache copies = new BoundedStalenessCache(
+            new NearBounds(10, Duration.ofNanos(BOUND)), new NearCachePool(() -> Long.MAX_VALUE));
 
     private static Entry entry(long version) {
         return Entry.of(Bytes.wrap(new byte[] {(byte) version}), version, Expiry.NEVER);

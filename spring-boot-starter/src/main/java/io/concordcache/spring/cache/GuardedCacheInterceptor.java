@@ -60,6 +60,8 @@ final class GuardedCacheInterceptor extends CacheInterceptor {
 
     @Override
     protected <T> @Nullable T doGet(Cache cache, Object key, Callable<T> valueLoader) {
-        return cache instanceof InvocationCacheView ? cache.get(key, valueLoader) : super.doGet(cache, key, valueLoader);
+        return cache instanceof InvocationCacheView
+                ? cache.get(key, valueLoader)
+                : super.doGet(cache, key, valueLoader);
     }
 }

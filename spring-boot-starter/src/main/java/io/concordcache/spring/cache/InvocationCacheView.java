@@ -41,7 +41,8 @@ final class InvocationCacheView implements Cache {
     /** Stores the result of the method; null if it must not be stored. */
     private volatile @Nullable Function<Object, GuardedLoad> load;
 
-    private InvocationCacheView(SpringCache cache, Kind kind, ErrorPolicy errors, @Nullable InvocationWrites invocation) {
+    private InvocationCacheView(
+            SpringCache cache, Kind kind, ErrorPolicy errors, @Nullable InvocationWrites invocation) {
         this.cache = cache;
         this.kind = kind;
         this.errors = errors;
@@ -65,7 +66,10 @@ final class InvocationCacheView implements Cache {
         for (Cache each : caches) {
             // Spring's decorator would hide the load, and a SpringCache follows transactions by itself.
             Cache target = each instanceof TransactionAwareCacheDecorator aware ? aware.getTargetCache() : each;
-            views.add(target instanceof SpringCache ours ? new InvocationCacheView(ours, kind, errors, invocation) : each);
+            views.add(
+                    target instanceof SpringCache ours
+                            ? new InvocationCacheView(ours, kind, errors, invocation)
+                            : each);
         }
         return views;
     }

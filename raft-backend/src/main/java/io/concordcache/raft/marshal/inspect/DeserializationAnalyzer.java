@@ -169,7 +169,8 @@ public final class DeserializationAnalyzer {
                     body.calls().stream()
                             .filter(call -> call.exact() && !call.owner().startsWith("["))
                             .map(call -> load(call.owner(), type))
-                            .filter(owner -> !JdkClassAllowList.isJdk(owner) && Serializable.class.isAssignableFrom(owner))
+                            .filter(owner ->
+                                    !JdkClassAllowList.isJdk(owner) && Serializable.class.isAssignableFrom(owner))
                             .forEach(made::add);
                 }
             }

@@ -1,8 +1,8 @@
 package io.concordcache.raft.marshal.key;
 
-import io.concordcache.raft.marshal.StableKeyTypes;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.Marshaller;
+import io.concordcache.raft.marshal.StableKeyTypes;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.Tag;
 import java.util.ArrayList;
@@ -109,9 +109,10 @@ public final class KeyMarshaller implements Marshaller {
     }
 
     private Encodings encodings(Object key, byte[] before) {
-        KeyStreamCanonicalizer.Forms forms = before[0] != Tag.SERIALIZED || StableKeyTypes.hasUniqueSerializedForm(key.getClass())
-                ? null
-                : KeyStreamCanonicalizer.read(before, declared);
+        KeyStreamCanonicalizer.Forms forms =
+                before[0] != Tag.SERIALIZED || StableKeyTypes.hasUniqueSerializedForm(key.getClass())
+                        ? null
+                        : KeyStreamCanonicalizer.read(before, declared);
         if (forms == null) {
             return new Encodings(before, List.of(before), false);
         }

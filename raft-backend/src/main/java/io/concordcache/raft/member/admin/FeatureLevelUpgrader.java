@@ -90,8 +90,9 @@ public final class FeatureLevelUpgrader {
         if (admissions.get() > 0) {
             throw new StoreUnavailableException("not finalized: a member is being added; try again");
         }
-        FeatureLevelPolicy.Blocked blocked =
-                monitor == null ? null : FeatureLevelPolicy.raise(monitor.discover().peers(), target);
+        FeatureLevelPolicy.Blocked blocked = monitor == null
+                ? null
+                : FeatureLevelPolicy.raise(monitor.discover().peers(), target);
         if (blocked != null) {
             String why = "not finalized: " + blocked.why();
             throw blocked.isTransient()

@@ -1,8 +1,8 @@
 package io.concordcache.raft.member.rpc;
 
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.member.read.ReplicaReader;
 import io.concordcache.raft.member.read.ReadConsistency;
+import io.concordcache.raft.member.read.ReplicaReader;
 import io.concordcache.raft.member.replica.StateExport;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.ResponseMapper;

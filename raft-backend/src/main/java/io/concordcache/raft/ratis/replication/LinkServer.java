@@ -1,6 +1,5 @@
 package io.concordcache.raft.ratis.replication;
 
-import java.nio.channels.ClosedChannelException;
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Causes;
@@ -22,6 +21,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

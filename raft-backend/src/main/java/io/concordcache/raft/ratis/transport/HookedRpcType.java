@@ -150,7 +150,8 @@ public final class HookedRpcType implements RpcType {
         }
 
         /** Dispatches on the argument's type, not the method name, so that no append can bypass {@link FollowerAckGuard}. */
-        private Object receive(RaftServer server, FollowerAckGuard log, Method method, Object[] arguments) throws Throwable {
+        private Object receive(RaftServer server, FollowerAckGuard log, Method method, Object[] arguments)
+                throws Throwable {
             Object request = arguments == null || arguments.length == 0 ? null : arguments[0];
             Caller caller = RpcService.CALLER.get();
             RaftRpcRequestProto ofMember = MemberAuthenticator.memberRequestHeader(request);
@@ -191,8 +192,8 @@ public final class HookedRpcType implements RpcType {
             }
         }
 
-        private CompletableFuture<AppendEntriesReplyProto> append(FollowerAckGuard log, AppendEntriesRequestProto request)
-                throws IOException {
+        private CompletableFuture<AppendEntriesReplyProto> append(
+                FollowerAckGuard log, AppendEntriesRequestProto request) throws IOException {
             hooks.appending(request);
             return log.append(request)
                     .thenCompose(reply -> reply.getResult() == AppendResult.SUCCESS

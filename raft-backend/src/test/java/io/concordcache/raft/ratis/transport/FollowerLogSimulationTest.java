@@ -175,7 +175,8 @@ class FollowerLogSimulationTest {
     @ParameterizedTest
     @EnumSource
     void committedEntriesStayOnTheFollowersDisk(Disk disk) {
-        assertThat(broken(follower -> new FollowerAckGuard(follower)::append, disk)).isEmpty();
+        assertThat(broken(follower -> new FollowerAckGuard(follower)::append, disk))
+                .isEmpty();
     }
 
     /**

@@ -40,7 +40,9 @@ public final class InfinispanSubject implements JCacheSubject {
         System.setProperty("jgroups.bind.port", String.valueOf(seat.port()));
         System.setProperty(
                 "benchmarks.hosts",
-                seat.ports().stream().map(port -> NodeAssignment.HOST + "[" + port + "]").collect(Collectors.joining(",")));
+                seat.ports().stream()
+                        .map(port -> NodeAssignment.HOST + "[" + port + "]")
+                        .collect(Collectors.joining(",")));
         GlobalConfigurationBuilder global = GlobalConfigurationBuilder.defaultClusteredBuilder();
         global.transport()
                 .defaultTransport()

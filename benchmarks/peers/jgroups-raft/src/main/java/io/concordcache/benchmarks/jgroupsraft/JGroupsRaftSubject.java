@@ -27,7 +27,9 @@ public final class JGroupsRaftSubject implements Subject {
         System.setProperty("jgroups.bind.port", String.valueOf(seat.port()));
         System.setProperty(
                 "benchmarks.hosts",
-                seat.ports().stream().map(port -> NodeAssignment.HOST + "[" + port + "]").collect(Collectors.joining(",")));
+                seat.ports().stream()
+                        .map(port -> NodeAssignment.HOST + "[" + port + "]")
+                        .collect(Collectors.joining(",")));
         System.setProperty(
                 "benchmarks.members",
                 IntStream.range(0, seat.members()).mapToObj(i -> "m" + i).collect(Collectors.joining(",")));

@@ -53,8 +53,10 @@ public final class ObjectHitBenchmark {
     private static void run(Path results) throws IOException {
         LogManager.getLogManager().reset();
         List<Integer> ports = freePorts();
-        List<String> addresses =
-                ports.stream().limit(3).map(port -> NodeAssignment.HOST + ":" + port).toList();
+        List<String> addresses = ports.stream()
+                .limit(3)
+                .map(port -> NodeAssignment.HOST + ":" + port)
+                .toList();
         String all = String.join(",", addresses);
         ConcordCachingProvider provider = new ConcordCachingProvider();
         CacheManager member = addresses.stream()
@@ -67,8 +69,10 @@ public final class ObjectHitBenchmark {
         CacheManager client = provider.getCacheManager(URI.create("concord://" + all), null);
 
         List<HitMeasurement> gets = gets(member, client, BaselineCaches.hazelcastClient(ports.get(3)));
-        List<HitMeasurement> adapters = adapters(new FrameworkContainers("member", member), new FrameworkContainers("client", client));
-        List<HitMeasurement> cells = Stream.concat(gets.stream(), adapters.stream()).toList();
+        List<HitMeasurement> adapters =
+                adapters(new FrameworkContainers("member", member), new FrameworkContainers("client", client));
+        List<HitMeasurement> cells =
+                Stream.concat(gets.stream(), adapters.stream()).toList();
         for (int round = 0; round < WARM_UP_ROUNDS; round++) {
             cells.forEach(cell -> cell.run(2 * SLICE_NANOS));
         }
@@ -112,7 +116,8 @@ public final class ObjectHitBenchmark {
             entries.put(shape.key.apply(i), shape.value.apply(i));
         }
         cache.putAll(entries);
-        Object[] keys = IntStream.range(0, HitMeasurement.KEYS).mapToObj(shape.key).toArray();
+        Object[] keys =
+                IntStream.range(0, HitMeasurement.KEYS).mapToObj(shape.key).toArray();
         return new HitMeasurement(shape, column, i -> cache.get(keys[i]));
     }
 
@@ -133,7 +138,8 @@ public final class ObjectHitBenchmark {
     }
 
     private static void write(List<HitMeasurement> cells, Path file) throws IOException {
-        FigureTable sheet = FigureTable.now(COMMAND, cells.stream().map(HitMeasurement::figure).toList());
+        FigureTable sheet = FigureTable.now(
+                COMMAND, cells.stream().map(HitMeasurement::figure).toList());
         Files.writeString(file, sheet.toText());
         System.out.println(sheet.toMarkdown());
     }
