@@ -24,6 +24,7 @@ class ArchitectureTest {
                     "io.concordcache.jcache",
                     "io.concordcache.jcache.event",
                     "io.concordcache.raft.core..",
+                    "io.concordcache.raft.log",
                     "io.concordcache.raft.store..",
                     "dev.openfeature.sdk..",
                     "com.google.gson..",

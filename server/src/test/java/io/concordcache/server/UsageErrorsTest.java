@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What an invalid command line prints. */
+/** Tests the messages for invalid command lines. */
 class UsageErrorsTest {
     private static String errorOf(String... arguments) {
         StringWriter err = new StringWriter();

@@ -21,6 +21,7 @@ class ArchitectureTest {
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     "io.concordcache.tracing..",
+                    "io.concordcache.raft.log",
                     "io.concordcache.raft.store..",
                     "io.opentelemetry.api..",
                     "io.opentelemetry.context..",

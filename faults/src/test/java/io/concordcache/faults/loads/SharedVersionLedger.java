@@ -17,7 +17,7 @@ import java.util.Arrays;
  * lost when a process is killed. Thread-safe.
  */
 public final class SharedVersionLedger {
-    /** What is counted for each load path. */
+    /** The counters of each load path. */
     public enum Count {
         /** Values returned to the application. */
         READS,

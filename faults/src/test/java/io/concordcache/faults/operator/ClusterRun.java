@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 final class ClusterRun {
     private static final long POLL_MILLIS = 100;
 
-    /** What happened; {@code transcript} has a line for each action, remedy and checkpoint. */
+    /** The result of a run; {@code transcript} has a line for each action, remedy and checkpoint. */
     record Result(int actions, int remedies, long operations, List<String> transcript, List<Violation> violations) {}
 
     private final Topology topology;

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * What the operator knows about the members from its own steps and from the last checkpoint: the last time at which all running
+ * The operator's view of the members, from its own steps and from the last checkpoint: the last time at which all running
  * members served the same data.
  */
 final class MemberInventory {

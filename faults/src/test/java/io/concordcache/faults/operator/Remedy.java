@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What a member that cannot serve tells the operator to do. Of several in one message the first here includes or replaces the rest. */
+/** The action that a member recommends when it cannot serve. If a message names several, the first constant takes precedence. */
 enum Remedy {
     RECOVER("concord members recover"),
     /** Start it empty with {@code --join}, and add it. */

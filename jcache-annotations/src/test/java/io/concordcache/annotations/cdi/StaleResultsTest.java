@@ -55,7 +55,7 @@ class StaleResultsTest {
     private static final AtomicReference<Runnable> AFTER_READ = new AtomicReference<>();
     private static final AtomicReference<Integer> COMMITTED = new AtomicReference<>();
 
-    /** What this thread's transaction sees in place of the committed row. */
+    /** The uncommitted row of this thread's transaction. */
     private static final ThreadLocal<Integer> OWN_VIEW = new ThreadLocal<>();
 
     private static ConcordCachingProvider provider;

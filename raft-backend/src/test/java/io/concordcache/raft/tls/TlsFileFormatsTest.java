@@ -315,7 +315,7 @@ class TlsFileFormatsTest {
         }
     }
 
-    // What OpenSSL writes
+    // Files written by OpenSSL
 
     private void openssl(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("openssl"));

@@ -17,7 +17,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
-/** What is particular to {@code retrieve}, futures and publishers. */
+/** The contract for {@code retrieve}, futures and publishers. */
 interface AsyncContract extends Contract {
     /** Spring allows two forms of a miss, no future or a future of null, and a hit with or without a wrapper. */
     private Optional<Cache.ValueWrapper> retrieved(String key) {

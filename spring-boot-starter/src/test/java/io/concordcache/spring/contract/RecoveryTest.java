@@ -34,7 +34,7 @@ import org.springframework.context.annotation.Configuration;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** What an application finds when its servers return, change their leader, or lose its caches. */
+/** Tests an application when its servers return, change their leader, or lose its caches. */
 @Tag("slow")
 @Timeout(120)
 class RecoveryTest {

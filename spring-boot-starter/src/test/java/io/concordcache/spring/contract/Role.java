@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.function.Consumer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** What an application is to a cluster of three. */
+/** An application's role in a cluster of three. */
 public enum Role {
     MEMBER,
     CLIENT;

@@ -12,7 +12,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * What the behaviour suite runs against.
+ * The cache that the behaviour suite tests.
  *
  * @param application with the cache manager as it comes
  * @param transactionAware a second application, whose cache manager is transaction-aware
@@ -32,7 +32,7 @@ record Subject(Application application, Application transactionAware, boolean is
                 false);
     }
 
-    /** What a test expects where Concord differs from the reference on purpose. */
+    /** Selects the expectation where Concord differs from the reference on purpose. */
     <T> @Nullable T differs(@Nullable T concord, @Nullable T caffeine) {
         return isReference ? caffeine : concord;
     }

@@ -34,7 +34,7 @@ import org.springframework.context.annotation.Configuration;
 class EhcacheMigrationTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
-    /** What the application has before the migration. */
+    /** The application's configuration before the migration. */
     @Configuration(proxyBeanMethods = false)
     static class EhcacheSetup {
         @Bean

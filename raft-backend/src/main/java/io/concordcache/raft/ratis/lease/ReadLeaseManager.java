@@ -134,9 +134,9 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
     /**
      * Renews the lease if that is due, and reschedules itself while there is a lease or there are reads.
      *
-     * @param anew whether earlier requests are void, so that a renewal is due immediately
+     * @param immediately whether earlier requests are void, so that a renewal is due now
      */
-    private void renewIfDue(boolean anew) {
+    private void renewIfDue(boolean immediately) {
         if (nextCheck != null) {
             nextCheck.cancel(false);
             nextCheck = null;
@@ -153,7 +153,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
             renewals.recordRead(now);
         }
         boolean wanted = renewals.isWanted(now);
-        if (wanted && (anew || renewals.isDue(leases.applied(), now))) {
+        if (wanted && (immediately || renewals.isDue(leases.applied(), now))) {
             requestLease(leases);
         }
         if (wanted || asking.get() || leases.isHeld(now)) {
