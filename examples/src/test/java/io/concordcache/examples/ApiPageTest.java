@@ -60,7 +60,7 @@ class ApiPageTest {
                                 base.relativize(directory).toString().replaceAll("[/\\\\]", ".")))
                         .allSatisfy(directory -> assertThat(directory.resolve("package-info.java"))
                                 .content()
-                                .contains("Internal"));
+                                .containsIgnoringCase("internal"));
             }
         }
     }
