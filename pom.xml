@@ -727,6 +727,15 @@
                 <accessModifier>protected</accessModifier>
                 <includeExclusively>true</includeExclusively>
                 <includes>${api.names}</includes>
+                <!-- 0.2.0's package-private interface, whose nested records are implicitly public -->
+                <excludes>
+                  <exclude>io.concordcache.spring.session.Stored</exclude>
+                  <exclude>io.concordcache.spring.session.Stored$*</exclude>
+                </excludes>
+                <!-- The old jar is loaded with the new sibling modules, whose internal classes may have moved. -->
+                <ignoreMissingClassesByRegularExpressions>
+                  <pattern>io\.concordcache\..*</pattern>
+                </ignoreMissingClassesByRegularExpressions>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
               </parameter>

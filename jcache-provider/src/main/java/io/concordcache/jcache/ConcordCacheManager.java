@@ -106,6 +106,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
      *
      * @hidden
      */
+    @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
     @Override
     public ConcordSettings settings() {
         return settings;

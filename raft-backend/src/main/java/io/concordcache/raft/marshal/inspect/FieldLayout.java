@@ -45,7 +45,11 @@ public final class FieldLayout {
         isFinal = all.stream().allMatch(field -> Modifier.isFinal(field.getModifiers()));
     }
 
-    /** @param type a non-JDK, non-array class; a ClassValue on a JDK class would pin this class loader */
+    /**
+     * Returns the cached layout of a class.
+     *
+     * @param type a non-JDK, non-array class; a ClassValue on a JDK class would pin this class loader
+     */
     public static FieldLayout of(Class<?> type) {
         return LAYOUTS.get(type);
     }

@@ -132,7 +132,11 @@ public final class MemberStatusReporter {
         return new StoreMetrics.LeasedClients(held.leases(), held.copies(), held.drops(), held.waiting());
     }
 
-    /** @param now null if no Raft server is running */
+    /**
+     * Returns this member's metrics.
+     *
+     * @param now null if no Raft server is running
+     */
     public StoreMetrics.MemberMetrics metrics(@Nullable RatisMember now) {
         RatisStateMachine machine = replica.stateMachine();
         ClusterStatus.Role role = role(now);

@@ -37,7 +37,11 @@ public final class MemberSnapshots {
         var unused = commit.submit(new Command.Tick(), 1);
     }
 
-    /** @throws io.concordcache.raft.store.StoreUnavailableException if there is no snapshot yet; one is then taken */
+    /**
+     * Reads a chunk of the newest snapshot for another member.
+     *
+     * @throws io.concordcache.raft.store.StoreUnavailableException if there is no snapshot yet; one is then taken
+     */
     public Response readChunk(Request.Fetch fetch) {
         return SnapshotChunkReader.read(
                 replica.member(), replica.stateMachine(), this::requestSnapshot, membersFile, fetch);

@@ -152,7 +152,11 @@ public final class Replica {
         return level() < FeatureLevel.GUARDED_LOADS ? Stamp.ZERO : Math.max(1, state().lastStamp());
     }
 
-    /** @throws StoreUnavailableException if no Raft server is running */
+    /**
+     * Returns the running Raft server.
+     *
+     * @throws StoreUnavailableException if no Raft server is running
+     */
     public RatisMember member() {
         RatisMember started = member;
         if (started == null) {

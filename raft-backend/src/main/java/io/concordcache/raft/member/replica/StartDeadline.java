@@ -53,6 +53,8 @@ public final class StartDeadline {
     }
 
     /**
+     * Returns whether the start has taken too long.
+     *
      * @param isLoading false while the member waits for a quorum; then only data received since the start extends the
      *     deadline
      */

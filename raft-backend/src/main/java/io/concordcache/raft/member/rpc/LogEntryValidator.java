@@ -46,7 +46,11 @@ public final class LogEntryValidator {
         }
     }
 
-    /** @throws RequestRejectedException if some member may be unable to read the command */
+    /**
+     * Checks that the feature level allows a command.
+     *
+     * @throws RequestRejectedException if some member may be unable to read the command
+     */
     public static void requireLevel(Command command, int level) {
         if (command instanceof Command.SetLevel) {
             throw new RequestRejectedException(
@@ -60,7 +64,11 @@ public final class LogEntryValidator {
         }
     }
 
-    /** @throws RequestRejectedException if creating this cache would exceed the limit on the number of caches */
+    /**
+     * Checks that another cache may be created.
+     *
+     * @throws RequestRejectedException if creating this cache would exceed the limit on the number of caches
+     */
     public static void checkCacheLimit(Command.CreateCache create, CacheState state, MemberSettings settings) {
         int limit = settings.security().limits().caches();
         String amended = Amendment.of(create.definition());
