@@ -206,7 +206,7 @@ function bytes(value) {
   return (unit === 0 ? left : left.toFixed(1)) + ' ' + units[unit];
 }
 
-function life(millis) {
+function duration(millis) {
   if (millis === null || millis === undefined) {
     return 'no expiry';
   }
@@ -484,7 +484,7 @@ async function show(cache, key, type) {
   const entry = await ask('GET', entryPath(cache, key, type));
   $('entry-key').textContent = entry.key;
   const facts = {Cache: cache, Type: entry.type, Version: entry.version, Size: bytes(entry.size),
-    Lives: life(entry.ttlMillis)};
+    'Expires in': duration(entry.ttlMillis)};
   $('entry-facts').replaceChildren(...Object.entries(facts).flatMap(([name, value]) =>
     [element('dt', name), element('dd', value)]));
   $('entry-value').textContent = String(entry.value);
@@ -504,7 +504,7 @@ async function browse(cache, after) {
       const key = element('td', null, 'text');
       key.append(button(entry.key, 'link', () => act(() => show(cache, entry.keyHex, 'hex'))));
       return row(key, element('td', String(entry.value), 'text'),
-        element('td', life(entry.ttlMillis), 'number'), element('td', bytes(entry.size), 'number wide'));
+        element('td', duration(entry.ttlMillis), 'number'), element('td', bytes(entry.size), 'number wide'));
     });
     if (!page.entries.length) {
       $('page-rows').append(row(element('td', 'no entries')));
@@ -587,7 +587,7 @@ function condition(health, members, full) {
 
 async function look() {
   const health = (await call('GET', '/health/ready')).content;
-  const up = health.leaderUptimeMillis === null ? '' : ' for ' + life(health.leaderUptimeMillis);
+  const up = health.leaderUptimeMillis === null ? '' : ' for ' + duration(health.leaderUptimeMillis);
   pill(health.healthy, (health.healthy ? 'healthy' : 'not healthy') + ', '
     + (health.leader ? 'leader ' + health.leader + up : 'no leader'));
   if (token() !== knownToken) {
