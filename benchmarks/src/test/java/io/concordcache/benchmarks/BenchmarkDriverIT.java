@@ -60,7 +60,7 @@ class BenchmarkDriverIT {
                 .run();
         assertThat(figures.stream().map(FigureTable.Figure::row).distinct())
                 .hasSize(12)
-                .allMatch(row -> row.matches("[13] members?, `(memory|disk|fsync)`, (1|64) threads?"));
+                .allMatch(row -> row.matches("(single node|3 members), `(memory|disk|fsync)`, (1|64) threads?"));
         assertThat(members()).isEmpty();
     }
 
