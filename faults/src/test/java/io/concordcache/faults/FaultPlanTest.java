@@ -49,7 +49,7 @@ class FaultPlanTest {
 
     @Test
     void requiresAtLeastOneFaultKind() {
-        assertThatThrownBy(() -> new FaultPlan(1, List.of(), 1, 1)).hasMessageContaining("kinds");
+        assertThatThrownBy(() -> new FaultPlan(1, List.of(), 1, 1)).hasMessageContaining("fault kind");
     }
 
     @Test

@@ -60,6 +60,6 @@ class FileCorruptorTest {
     @Test
     void reportsMissingFiles() throws Exception {
         assertThat(FileCorruptor.tear(data, 0.5)).contains("no log");
-        assertThat(FileCorruptor.flipSnapshot(data, 0.5)).contains("none");
+        assertThat(FileCorruptor.flipSnapshot(data, 0.5)).contains("no file");
     }
 }
