@@ -329,7 +329,9 @@ final class MemberLifecycle {
         if (awaitTermination(closer)) {
             components.log.stopped();
         } else {
-            LOG.warn("the store in {} is still closing", components.directory.path());
+            TimeoutException where = new TimeoutException("stack of the closing thread");
+            where.setStackTrace(closer.getStackTrace());
+            LOG.warn("the store in {} is still closing", components.directory.path(), where);
         }
     }
 
