@@ -1,5 +1,6 @@
 package io.concordcache.jcache;
 
+import java.util.function.LongUnaryOperator;
 import io.concordcache.raft.store.CacheStore;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -13,20 +14,20 @@ import org.jspecify.annotations.Nullable;
 public final class LoadMark {
     private final long nanos = System.nanoTime();
     private final @Nullable CacheStore store;
-    private final long stamp;
+    private final LongUnaryOperator stamps;
 
     /** @param store null if it is not ready yet */
     LoadMark(@Nullable CacheStore store) {
         this.store = store;
-        this.stamp = store == null ? 0 : store.loadStamp();
+        this.stamps = store == null ? cacheId -> 0 : store.loadStamps();
     }
 
     Duration age() {
         return Duration.ofNanos(System.nanoTime() - nanos);
     }
 
-    /** Returns the load timestamp of the given store at this mark, or 0 if unknown. */
-    long stampOf(CacheStore asked) {
-        return asked.equals(store) ? stamp : 0;
+    /** Returns the load timestamp of a cache of the given store at this mark, or 0 if unknown. */
+    long stampOf(CacheStore asked, long cacheId) {
+        return asked.equals(store) ? stamps.applyAsLong(cacheId) : 0;
     }
 }

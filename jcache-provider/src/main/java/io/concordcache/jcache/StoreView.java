@@ -311,7 +311,12 @@ final class StoreView implements CacheStore {
 
     @Override
     public long loadStamp() {
-        return store.loadStamp();
+        return loadStamp(firstId, 0);
+    }
+
+    @Override
+    public long loadStamp(long cacheId, long lockToken) {
+        return store.loadStamp(recreator.id(), lockToken);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.concordcache.raft;
 
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -55,6 +56,7 @@ class ArchitectureTest {
                     ConcurrentSkipListMap.class,
                     AtomicLong.class,
                     AtomicLongArray.class,
+                    AtomicReferenceArray.class,
                     CancellationException.class))
             .as("values of java.base");
 
@@ -182,7 +184,21 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NODE_OPENS_MEMBERS_AND_CLIENTS =
-            uses("node", "store", "settings", "member", "client", "management");
+            uses("node", "store", "settings", "member", "shard", "management");
+
+    @ArchTest
+    static final ArchRule THE_MOVE_PROTOCOL_USES_VALUES = uses("shard.plan", "store", "core");
+
+    @ArchTest
+    static final ArchRule THE_MOVE_PROTOCOL_HAS_NO_CLOCK_OR_THREAD = noClasses()
+            .that()
+            .resideInAPackage(R + "shard.plan")
+            .should()
+            .dependOnClassesThat(belongToAnyOf(System.class, Thread.class, Random.class)
+                    .or(resideInAnyPackage("java.util.concurrent..", "java.time", R + "log")));
+
+    @ArchTest
+    static final ArchRule THE_ROUTER_USES_THE_STORE_SPI = uses("shard.route", "shard.plan", "store", "core");
 
     @ArchTest
     static final ArchRule BEANS_USE_THE_STORE_SPI = uses("management", "store");

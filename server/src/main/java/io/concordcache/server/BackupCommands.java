@@ -1,7 +1,7 @@
 package io.concordcache.server;
 
 import io.concordcache.raft.backup.Backup;
-import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.shard.route.RoutingStore;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ final class BackupCommands {
         private Path file;
 
         @Override
-        int run(ClientStore store) {
+        int run(RoutingStore store) {
             try (Progress progress = Progress.ofBytes("backup")) {
                 Backup.Contents contents = Backup.take(store, file, progress::stepTo);
                 progress.close();
@@ -75,7 +75,7 @@ final class BackupCommands {
                 show(target, contents);
                 return 0;
             }
-            try (ClientStore store = target.connect();
+            try (RoutingStore store = target.connect();
                     Progress progress = Progress.of("restore", contents.totalEntries())) {
                 Backup.Restored restored = replace
                         ? Backup.replace(store, file, progress::stepTo)

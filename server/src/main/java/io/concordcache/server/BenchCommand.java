@@ -1,7 +1,7 @@
 package io.concordcache.server;
 
 import io.concordcache.admin.write.CacheUpdater;
-import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
@@ -56,7 +56,7 @@ final class BenchCommand implements Callable<Integer> {
         if (threads < 1 || seconds < 1 || keys < 1 || valueSize < 0 || reads < 0 || reads > 100) {
             throw new IllegalArgumentException("threads, seconds and keys must be positive, reads from 0 to 100");
         }
-        try (ClientStore store = target.connect()) {
+        try (RoutingStore store = target.connect()) {
             CacheDefinition definition = CacheDefinition.named(CACHE);
             long id = store.execute(new Command.CreateCache(definition)).afterVersion();
             CacheInfo cache = new CacheInfo(id, definition);
@@ -96,7 +96,7 @@ final class BenchCommand implements Callable<Integer> {
                         sorted[(int) Math.min(sorted.length - 1L, (long) (sorted.length * quantile))]);
     }
 
-    private long[] run(ClientStore store, CacheInfo cache) throws InterruptedException, ExecutionException {
+    private long[] run(RoutingStore store, CacheInfo cache) throws InterruptedException, ExecutionException {
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -119,7 +119,7 @@ final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    private List<Long> loop(ClientStore store, CacheInfo cache, long end) {
+    private List<Long> loop(RoutingStore store, CacheInfo cache, long end) {
         CacheUpdater updater = new CacheUpdater(store, cache);
         List<Long> nanos = new ArrayList<>();
         ThreadLocalRandom random = ThreadLocalRandom.current();

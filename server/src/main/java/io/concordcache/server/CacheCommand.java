@@ -1,6 +1,6 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.core.CacheInfo;
 import picocli.CommandLine.Parameters;
 
@@ -10,10 +10,10 @@ abstract class CacheCommand extends StoreCommand {
     protected String cacheName;
 
     @Override
-    final int run(ClientStore store) {
+    final int run(RoutingStore store) {
         run(store, ConnectionOptions.cache(store, cacheName));
         return 0;
     }
 
-    abstract void run(ClientStore store, CacheInfo cache);
+    abstract void run(RoutingStore store, CacheInfo cache);
 }

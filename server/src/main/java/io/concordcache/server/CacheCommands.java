@@ -2,7 +2,7 @@ package io.concordcache.server;
 
 import io.concordcache.admin.CacheText;
 import io.concordcache.admin.write.CacheUpdater;
-import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
@@ -48,7 +48,7 @@ final class CacheCommands {
             footer = "  concord cache list --output json")
     static final class CacheList extends StoreCommand {
         @Override
-        int run(ClientStore store) {
+        int run(RoutingStore store) {
             List<Map<String, @Nullable Object>> rows = new ArrayList<>();
             for (CacheInfo info : store.caches()) {
                 rows.add(RecordPrinter.row(
@@ -69,7 +69,7 @@ final class CacheCommands {
             footer = "  concord cache describe orders")
     static final class CacheDescribe extends CacheCommand {
         @Override
-        void run(ClientStore store, CacheInfo cache) {
+        void run(RoutingStore store, CacheInfo cache) {
             ExpiryRule expiry = cache.definition().expiry();
             Map<String, @Nullable Object> row = RecordPrinter.row(
                     "cache", cacheName,
@@ -95,7 +95,7 @@ final class CacheCommands {
             footer = "  concord cache stats orders")
     static final class CacheStats extends CacheCommand {
         @Override
-        void run(ClientStore store, CacheInfo cache) {
+        void run(RoutingStore store, CacheInfo cache) {
             print("cache", cacheName, "entries", store.size(cache.id()));
         }
     }
@@ -125,7 +125,7 @@ final class CacheCommands {
         private @Nullable Duration timeToLive;
 
         @Override
-        int run(ClientStore store) {
+        int run(RoutingStore store) {
             CacheDefinition given = CacheText.definition(name, maxEntries, maxBytes, timeToLive);
             Outcome created = store.execute(new io.concordcache.raft.core.Command.CreateCache(
                     CacheResolver.merge(given, store.serverDefinition(name))));
@@ -185,7 +185,7 @@ final class CacheCommands {
         }
 
         @Override
-        void run(ClientStore store, CacheInfo cache) {
+        void run(RoutingStore store, CacheInfo cache) {
             if (timeToLive != null
                     && CacheDefinition.isRegion(cacheName)
                     && store.admin().status().featureLevel() < FeatureLevel.REGION_TTL) {
@@ -245,7 +245,7 @@ final class CacheCommands {
         }
 
         @Override
-        void run(ClientStore store, CacheInfo cache) {
+        void run(RoutingStore store, CacheInfo cache) {
             new CacheUpdater(store, cache).destroy();
             print("destroyed", cacheName);
         }
@@ -267,7 +267,7 @@ final class CacheCommands {
         }
 
         @Override
-        void run(ClientStore store, CacheInfo cache) {
+        void run(RoutingStore store, CacheInfo cache) {
             new CacheUpdater(store, cache).clear();
             print("cleared", cacheName);
         }

@@ -1,7 +1,7 @@
 package io.concordcache.server;
 
 import io.concordcache.raft.client.AdminClient;
-import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
@@ -134,7 +134,7 @@ final class ClusterCommands {
         private Member member;
 
         @Override
-        int run(ClientStore store) {
+        int run(RoutingStore store) {
             store.admin().addMember(member);
             print("added", member.toString());
             return 0;
@@ -160,7 +160,7 @@ final class ClusterCommands {
         }
 
         @Override
-        int run(ClientStore store) {
+        int run(RoutingStore store) {
             requireMember(store.admin(), id);
             store.admin().removeMember(id);
             print("removed", id);
@@ -239,7 +239,7 @@ final class ClusterCommands {
         }
 
         @Override
-        int run(ClientStore store) {
+        int run(RoutingStore store) {
             store.admin().finalizeUpgrade();
             print("feature-level", FeatureLevel.LATEST);
             return 0;
@@ -263,7 +263,7 @@ final class ClusterCommands {
         private @Nullable String id;
 
         @Override
-        int run(ClientStore store) {
+        int run(RoutingStore store) {
             requireMember(store.admin(), id);
             store.admin().transferLeadership(id);
             print("leader", store.admin().status().leaderName());

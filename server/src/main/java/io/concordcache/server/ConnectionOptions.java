@@ -1,7 +1,8 @@
 package io.concordcache.server;
 
+import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.raft.client.AdminClient;
-import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.config.CliSettings;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.CacheDefinition;
@@ -67,8 +68,8 @@ final class ConnectionOptions {
     }
 
     /** Connects to the cluster, and waits until it has a quorum. */
-    ClientStore connect() {
-        return ClientStore.connect(settings());
+    RoutingStore connect() {
+        return ShardClients.connect(settings());
     }
 
     /** Connects to one of the servers, which needs no quorum. */
@@ -99,7 +100,7 @@ final class ConnectionOptions {
         spec.commandLine().getErr().flush();
     }
 
-    static CacheInfo cache(ClientStore store, String name) {
+    static CacheInfo cache(RoutingStore store, String name) {
         CacheInfo info = store.cache(name);
         if (info == null) {
             throw new Main.NotFoundException("there is no cache '" + name + "'; " + missingCacheHint(store, name));
@@ -107,7 +108,7 @@ final class ConnectionOptions {
         return info;
     }
 
-    private static String missingCacheHint(ClientStore store, String name) {
+    private static String missingCacheHint(RoutingStore store, String name) {
         return store.caches().stream()
                 .map(cache -> cache.definition().name())
                 .filter(cache -> CacheDefinition.isRegion(cache)

@@ -3,7 +3,7 @@ package io.concordcache.server;
 import io.concordcache.admin.EntryText;
 import io.concordcache.admin.write.CacheUpdater;
 import io.concordcache.admin.write.DeclaredValueType;
-import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Condition;
@@ -46,13 +46,13 @@ final class EntryCommands {
         }
     }
 
-    private static @Nullable Object millisLeft(ClientStore store, Entry entry) {
+    private static @Nullable Object millisLeft(RoutingStore store, Entry entry) {
         return entry.expiresAtMillis() == Expiry.NEVER
                 ? null
                 : Math.max(0, entry.expiresAtMillis() - store.nowMillis());
     }
 
-    private static Map<String, @Nullable Object> row(ClientStore store, Bytes key, Entry entry) {
+    private static Map<String, @Nullable Object> row(RoutingStore store, Bytes key, Entry entry) {
         return RecordPrinter.row(
                 "key", EntryText.shown(key),
                 "value", EntryText.shown(entry.value()),
@@ -67,7 +67,7 @@ final class EntryCommands {
             footer = {"  concord get orders order-17", "  concord get --key-type long visits 42 --output json"})
     static final class Get extends KeyCommand {
         @Override
-        void run(ClientStore store, CacheInfo cache) {
+        void run(RoutingStore store, CacheInfo cache) {
             Entry entry = store.get(cache.id(), key(cache), ReadLevel.LINEARIZABLE);
             if (entry == null) {
                 throw notFound();
@@ -89,7 +89,7 @@ final class EntryCommands {
         private @Nullable Duration timeToLive;
 
         @Override
-        void run(ClientStore store, CacheInfo cache) {
+        void run(RoutingStore store, CacheInfo cache) {
             Expiry expiry = timeToLive == null ? Expiry.BY_RULE : Expiry.after(timeToLive.toMillis());
             Bytes bytes = EntryText.value(DeclaredValueType.parse(cache.definition(), value, value));
             Outcome outcome =
@@ -105,7 +105,7 @@ final class EntryCommands {
             footer = "  concord remove orders order-17")
     static final class Remove extends KeyCommand {
         @Override
-        void run(ClientStore store, CacheInfo cache) {
+        void run(RoutingStore store, CacheInfo cache) {
             Outcome outcome = new CacheUpdater(store, cache).write(key(cache), Condition.PRESENT, Mutation.REMOVE);
             if (!outcome.held()) {
                 throw notFound();
@@ -124,7 +124,7 @@ final class EntryCommands {
         private @Nullable Duration timeToLive;
 
         @Override
-        void run(ClientStore store, CacheInfo cache) {
+        void run(RoutingStore store, CacheInfo cache) {
             if (timeToLive != null) {
                 Mutation touch = new Mutation.Touch(Expiry.after(timeToLive.toMillis()));
                 if (!new CacheUpdater(store, cache)
@@ -151,7 +151,7 @@ final class EntryCommands {
         private int limit;
 
         @Override
-        void run(ClientStore store, CacheInfo cache) {
+        void run(RoutingStore store, CacheInfo cache) {
             List<Bytes> keys = new ArrayList<>();
             for (Iterator<Bytes> all = store.keys(cache.id(), ReadLevel.LINEARIZABLE);
                     all.hasNext() && keys.size() < limit; ) {

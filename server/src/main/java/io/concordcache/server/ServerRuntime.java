@@ -1,5 +1,9 @@
 package io.concordcache.server;
 
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.shard.route.RoutingStore;
+import io.concordcache.raft.shard.ShardCoordinator;
+import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.admin.AdminServer;
 import io.concordcache.admin.AdminSettings;
 import io.concordcache.raft.config.ServerSettings;
@@ -19,7 +23,8 @@ final class ServerRuntime implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     // Guarded by this.
-    private @Nullable MemberStore store;
+    private @Nullable RoutingStore router;
+    private @Nullable ShardCoordinator coordinator;
     private @Nullable AdminServer admin;
     private StoreBean.@Nullable Registration bean;
     private boolean closing;
@@ -38,7 +43,7 @@ final class ServerRuntime implements AutoCloseable {
     @Nullable
     MemberStore start(ServerSettings settings) {
         try {
-            MemberStore started = MemberStore.start(settings.member(), settings::definition, this::opened);
+            MemberStore started = MemberStore.start(settings.member(), settings::definition, opened -> opened(opened, settings.member()));
             return isClosing() ? null : started;
         } catch (StartException | StoreException e) {
             if (isClosing()) {
@@ -48,12 +53,13 @@ final class ServerRuntime implements AutoCloseable {
         }
     }
 
-    private synchronized void opened(MemberStore opened) {
+    private synchronized void opened(MemberStore opened, MemberSettings settings) {
         if (closing) {
             throw new StartException("the server is shutting down");
         }
-        store = opened;
-        admin = adminSettings == null ? null : AdminServer.start(opened, adminSettings);
+        router = new RoutingStore(opened, ShardClients.connectorOf(settings));
+        coordinator = ShardCoordinator.start(opened, settings);
+        admin = adminSettings == null ? null : AdminServer.start(router, adminSettings);
         bean = StoreBean.register(opened);
     }
 
@@ -81,8 +87,11 @@ final class ServerRuntime implements AutoCloseable {
             if (bean != null) {
                 bean.close();
             }
-            if (store != null) {
-                store.close();
+            if (coordinator != null) {
+                coordinator.close();
+            }
+            if (router != null) {
+                router.close();
             }
         }
         closed.countDown();

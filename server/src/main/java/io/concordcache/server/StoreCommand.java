@@ -1,16 +1,16 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.shard.route.RoutingStore;
 
 /** A command that needs a cluster with a quorum. */
 abstract class StoreCommand extends ClientCommand {
     @Override
     public Integer call() {
-        try (ClientStore store = target.connect()) {
+        try (RoutingStore store = target.connect()) {
             return run(store);
         }
     }
 
     /** Runs the command and returns the exit code. */
-    abstract int run(ClientStore store);
+    abstract int run(RoutingStore store);
 }

@@ -3,7 +3,7 @@ package io.concordcache.server;
 import io.concordcache.admin.EntryText;
 import io.concordcache.admin.write.CacheUpdater;
 import io.concordcache.admin.write.KeyLockedException;
-import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
@@ -56,7 +56,7 @@ final class TransferCommands {
         private Path file;
 
         @Override
-        void run(ClientStore store, CacheInfo cache) {
+        void run(RoutingStore store, CacheInfo cache) {
             long id = cache.id();
             long count = 0;
             try (BufferedWriter out = Files.newBufferedWriter(file, StandardOpenOption.CREATE_NEW);
@@ -82,7 +82,7 @@ final class TransferCommands {
             return some;
         }
 
-        private static long write(ClientStore store, long id, List<Bytes> keys, BufferedWriter out) throws IOException {
+        private static long write(RoutingStore store, long id, List<Bytes> keys, BufferedWriter out) throws IOException {
             List<@Nullable Entry> entries = store.getAll(id, keys, ReadLevel.LINEARIZABLE);
             long written = 0;
             for (int i = 0; i < keys.size(); i++) {
@@ -96,7 +96,7 @@ final class TransferCommands {
             return written;
         }
 
-        private static @Nullable Long millisLeft(ClientStore store, Entry entry) {
+        private static @Nullable Long millisLeft(RoutingStore store, Entry entry) {
             return entry.expiresAtMillis() == Expiry.NEVER
                     ? null
                     : Long.valueOf(Math.max(1, entry.expiresAtMillis() - store.nowMillis()));
@@ -133,7 +133,7 @@ final class TransferCommands {
         private long imported;
 
         @Override
-        int run(ClientStore store) {
+        int run(RoutingStore store) {
             try (BufferedReader text = TextFile.open(file)) {
                 CacheInfo cache = ConnectionOptions.cache(store, cacheName);
                 Map<Bytes, Command.Write> batch = new LinkedHashMap<>();
@@ -199,7 +199,7 @@ final class TransferCommands {
             return " (" + imported + " entries were imported)";
         }
 
-        private void send(ClientStore store, CacheInfo cache, Map<Bytes, Command.Write> batch) {
+        private void send(RoutingStore store, CacheInfo cache, Map<Bytes, Command.Write> batch) {
             try {
                 imported += new CacheUpdater(store, cache)
                         .writeAll(new Command.Batch(cache.id(), List.copyOf(batch.values()))).stream()

@@ -1,5 +1,8 @@
 package io.concordcache.jcache.operation;
 
+import java.util.stream.IntStream;
+import java.util.Arrays;
+import java.util.ArrayList;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
@@ -101,13 +104,12 @@ public final class CacheClient {
 
     /** See {@link CacheStore#loadStamp}. */
     public long loadStamp() {
-        return store.loadStamp();
+        return loadStamp(0);
     }
 
-    /** Returns the load timestamp for a lock holder. The lock token is a timestamp too, or 0 for no lock. */
+    /** Returns the load timestamp for the holder of a lock, or of none if the token is 0. */
     long loadStamp(long token) {
-        long stamp = loadStamp();
-        return stamp == Stamp.ZERO ? Stamp.ZERO : Math.max(stamp, token);
+        return store.loadStamp(cacheId, token);
     }
 
     /** Returns the load timestamp of a load that began {@code age} ago, but no later than {@code stamp}. */
@@ -395,11 +397,14 @@ public final class CacheClient {
                 return List.of(requireCache(execute(writes.get(0))));
             }
             List<Outcome> outcomes = call(() -> store.executeAll(new Command.Batch(cacheId, writes)));
-            if (requireCache(outcomes.get(0)).status() != Outcome.Status.LOCKED) {
-                return outcomes;
+            requireCache(outcomes.get(0));
+            List<CompletableFuture<List<Outcome>>> singly = new ArrayList<>();
+            for (int i = 0; i < writes.size(); i++) {
+                singly.add(
+                        outcomes.get(i).status() == Outcome.Status.LOCKED
+                                ? submit(writes.get(i))
+                                : CompletableFuture.completedFuture(List.of(outcomes.get(i))));
             }
-            List<CompletableFuture<List<Outcome>>> singly =
-                    writes.stream().map(this::submit).toList();
             return singly.stream().map(this::await).toList();
         });
     }
@@ -437,14 +442,25 @@ public final class CacheClient {
         }
         Command.Batch batch = new Command.Batch(cacheId, writes);
         Deadline deadline = new Deadline();
-        while (true) {
-            List<Outcome> outcomes = call(() -> store.executeAll(batch));
-            Outcome first = requireCache(outcomes.get(0));
-            if (first.status() != Outcome.Status.LOCKED) {
-                return outcomes;
-            }
+        List<Outcome> outcomes = call(() -> store.executeAll(batch));
+        requireCache(outcomes.get(0));
+        // In a partitioned cache a lock holds back only the writes for its shard; the others must not be repeated.
+        for (int[] locked = lockedIn(outcomes); locked.length > 0; locked = lockedIn(outcomes)) {
             deadline.pause("another client holds the lock of one of the keys");
+            Command.Batch rest = new Command.Batch(cacheId, Arrays.stream(locked).mapToObj(writes::get).toList());
+            List<Outcome> retried = call(() -> store.executeAll(rest));
+            outcomes = new ArrayList<>(outcomes);
+            for (int i = 0; i < locked.length; i++) {
+                outcomes.set(locked[i], requireCache(retried.get(i)));
+            }
         }
+        return outcomes;
+    }
+
+    private static int[] lockedIn(List<Outcome> outcomes) {
+        return IntStream.range(0, outcomes.size())
+                .filter(i -> outcomes.get(i).status() == Outcome.Status.LOCKED)
+                .toArray();
     }
 
     /** Acquires the lock of a key. The outcome contains the token and the value. */

@@ -1,5 +1,8 @@
 package io.concordcache.raft.client;
 
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.SlotChunk;
+import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.commit.GroupCommit;
@@ -100,8 +103,9 @@ public final class ClientStore implements CacheStore {
     /** Null if every linearizable read goes to a member. */
     private final @Nullable ClientLease lease;
 
-    private final Observers observers = new Observers();
-    private final Traces traces = Traces.found();
+    private final Observers observers;
+    private final Traces traces;
+    private final boolean ownsMemory;
     private final CacheUses uses = new CacheUses();
     private final ClusterAdmin admin;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -115,10 +119,32 @@ public final class ClientStore implements CacheStore {
      *     reject this client
      */
     public static ClientStore connect(ClientSettings settings) {
+        return connect(settings, null);
+    }
+
+    /**
+     * Connects to another shard with this client's credentials, memory budget, observers and tracing. Close it no later than this client.
+     *
+     * @throws StartException as {@link #connect}
+     */
+    public ClientStore connectShard(List<Member> shardServers) {
+        return connect(
+                new ClientSettings(
+                        settings.clusterName(),
+                        shardServers,
+                        settings.tls(),
+                        settings.token(),
+                        settings.operationTimeout(),
+                        settings.limits(),
+                        settings.readLease()),
+                this);
+    }
+
+    private static ClientStore connect(ClientSettings settings, @Nullable ClientStore home) {
         RatisVersion.warnOnMismatch();
         RatisLogging.quiet();
-        FatalErrors errors = new FatalErrors();
-        ClientStore store = StoreThreads.ownedBy(errors, () -> new ClientStore(settings, errors));
+        FatalErrors errors = home == null ? new FatalErrors() : home.errors;
+        ClientStore store = StoreThreads.ownedBy(errors, () -> new ClientStore(settings, errors, home));
         try {
             store.servers.refresh(settings.operationTimeout());
             var unused = store.caches();
@@ -151,15 +177,20 @@ public final class ClientStore implements CacheStore {
         }
     }
 
-    private ClientStore(ClientSettings settings, FatalErrors errors) {
+    private ClientStore(ClientSettings settings, FatalErrors errors, @Nullable ClientStore home) {
         this.settings = settings;
         this.errors = errors;
-        memory = MemoryBudget.ofClient(settings.limits().memory());
+        observers = home == null ? new Observers() : home.observers;
+        traces = home == null ? Traces.found() : home.traces;
+        ownsMemory = home == null;
+        memory = home == null ? MemoryBudget.ofClient(settings.limits().memory()) : home.memory;
         TlsSettings secured = settings.tls();
         try {
             tls = secured == null ? null : Tls.open(secured);
         } catch (RuntimeException e) {
-            memory.close();
+            if (ownsMemory) {
+                memory.close();
+            }
             throw e;
         }
         channels = new MemberChannels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), traces);
@@ -450,6 +481,29 @@ public final class ClientStore implements CacheStore {
                 sizedCaches().stream().map(Response.SizedCache::info).toList());
     }
 
+    @Override
+    public ShardState shardState() {
+        if (servers.read(new Request.Shard(), ReadLevel.LINEARIZABLE, operationTimeout()) instanceof Response.Shard shard) {
+            // A session read must not see this shard before it had the slots that the caller now routes to it.
+            reads.recordIndex(shard.index());
+            reads.clock().observed(shard.state().nowMillis());
+            if (shard.state().level() >= FeatureLevel.GUARDED_LOADS) {
+                reads.recordLoadStamp(shard.state().stamp());
+            }
+            return shard.state();
+        }
+        throw new StoreUnavailableException("not read: a member sent an unexpected response");
+    }
+
+    @Override
+    public @Nullable SlotChunk exportSlots(long partitionId, long move, @Nullable Bytes after) {
+        Request export = new Request.Export(partitionId, move, after);
+        if (servers.read(export, ReadLevel.LINEARIZABLE, operationTimeout()) instanceof Response.Exported exported) {
+            return exported.chunk();
+        }
+        throw new StoreUnavailableException("not read: a member sent an unexpected response");
+    }
+
     /** Leaves time to fail over to a second member, as a read would. */
     @Override
     public void checkLinearizableRead(Duration timeout) {
@@ -580,7 +634,9 @@ public final class ClientStore implements CacheStore {
             lease.close();
         }
         feeds.close();
-        memory.close();
+        if (ownsMemory) {
+            memory.close();
+        }
         scheduler.shutdownNow();
         channels.close();
         if (tls != null) {

@@ -93,7 +93,8 @@ public final class Amendment {
         attributes.put(IDS, own.stream().map(info -> String.valueOf(info.id())).collect(Collectors.joining(" ")));
         return new CacheInfo(
                 cache.id(),
-                new CacheDefinition(name, newest.expiry(), newest.maxEntries(), newest.maxBytes(), attributes));
+                new CacheDefinition(name, newest.expiry(), newest.maxEntries(), newest.maxBytes(), attributes)
+                        .withPartitioned(cache.definition().isPartitioned()));
     }
 
     /** Returns a copy of an amendment for another cache id with the same name and definition. */

@@ -45,7 +45,8 @@ public final class Bytes implements Comparable<Bytes> {
 
     /**
      * Has fewer collisions than {@link Arrays#hashCode(byte[])}, under which most short numeric keys collide.
-     * Collisions would distort the eviction policy's frequency estimates.
+     * Collisions would distort the eviction policy's frequency estimates. It determines a key's
+     * {@linkplain SlotSet#slotOf hash slot}, so it must never change.
      */
     @Override
     public int hashCode() {

@@ -1,5 +1,7 @@
 package io.concordcache.raft.core;
 
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,13 +47,18 @@ final class CacheData {
     private final Footprint total;
     private final CacheFootprint footprint;
     /** Replaced by a copy when most of its table is empty. */
-    private volatile Map<Bytes, Entry> entries = new ConcurrentHashMap<>();
+    private volatile Map<Bytes, Entry> entries;
+
+    /** The same object as {@link #entries} in a partition; otherwise null. */
+    private final @Nullable SlotMap<Entry> bySlot;
     /**
      * Expiry index. The value is the key instance in {@link #entries}, so that an update does not retain a second one.
      */
     private final TreeMap<ExpiryKey, Bytes> due = new TreeMap<>();
 
-    private final SortedMap<Bytes, Lock> locks = new TreeMap<>();
+    /** In a partition, another thread reads these for a move. */
+    private final SortedMap<Bytes, Lock> locks;
+
 
     /** A lower bound on the lock deadlines; not exact after an unlock or a restore. */
     private long firstLockDeadline;
@@ -67,6 +74,9 @@ final class CacheData {
         this.info = info;
         this.owner = owner;
         this.revisions = revisions;
+        this.bySlot = Partition.isPartitionId(info.id()) ? new SlotMap<>() : null;
+        this.entries = bySlot == null ? new ConcurrentHashMap<>() : bySlot;
+        this.locks = bySlot == null ? new TreeMap<>() : new ConcurrentSkipListMap<>();
     }
 
     CacheInfo info() {
@@ -190,6 +200,35 @@ final class CacheData {
         return due.isEmpty() ? Expiry.NEVER : due.firstKey().deadline();
     }
 
+    /** Returns the entries of one hash slot of a partition. */
+    Map<Bytes, Entry> slot(int slot) {
+        return Objects.requireNonNull(bySlot).slot(slot);
+    }
+
+    /** Removes the entries of these hash slots. Listeners learn only of those that have expired. */
+    void detach(SlotSet slots, long stamp, List<Change> changes) {
+        for (int slot : slots.toArray()) {
+            for (Bytes key : new TreeSet<>(slot(slot).keySet())) {
+                Entry entry = unexpiredEntry(key, stamp, changes);
+                if (entry != null) {
+                    set(key, entry, null);
+                    changes.add(new Change(Change.Kind.DETACHED, info.id(), key, entry, null, stamp));
+                }
+            }
+        }
+    }
+
+    /** Stores an entry that has moved here, with its version and expiry time. */
+    void attach(Bytes key, Entry entry, long stamp, List<Change> changes) {
+        set(key, entries.get(key), entry);
+        changes.add(new Change(Change.Kind.ATTACHED, info.id(), key, null, entry, stamp));
+    }
+
+    void addLock(Bytes key, Lock lock) {
+        locks.put(key, lock);
+        firstLockDeadline = Math.min(firstLockDeadline, lock.deadlineMillis());
+    }
+
     /** Restores an entry from a snapshot. */
     void restore(Bytes key, Entry entry) {
         set(key, null, entry);
@@ -219,7 +258,9 @@ final class CacheData {
             entries.put(key, after);
         }
         revisions.changed(key);
-        if (after == null && retained == null && Footprint.isSparse(entries.size(), footprint.peakEntries())) {
+        if (bySlot != null) {
+            footprint.slotTablesResized(bySlot.overheadBytes());
+        } else if (after == null && retained == null && Footprint.isSparse(entries.size(), footprint.peakEntries())) {
             entries = new ConcurrentHashMap<>(entries);
             footprint.compacted();
         }
@@ -246,8 +287,7 @@ final class CacheData {
             return new Outcome(Outcome.Status.LOCKED, 0, null, 0);
         }
         long deadline = Expiry.after(ttlMillis).deadline(now, Expiry.NEVER);
-        locks.put(key, new Lock(stamp, deadline));
-        firstLockDeadline = Math.min(firstLockDeadline, deadline);
+        addLock(key, new Lock(stamp, deadline));
         Entry entry = unexpiredEntry(key, stamp, changes);
         return entry == null
                 ? new Outcome(Outcome.Status.HELD, 0, null, stamp)

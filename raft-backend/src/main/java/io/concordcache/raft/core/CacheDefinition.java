@@ -17,6 +17,7 @@ public record CacheDefinition(
         String name, ExpiryRule expiry, long maxEntries, long maxBytes, SortedMap<String, String> attributes) {
     public static final long UNBOUNDED = Long.MAX_VALUE;
 
+    private static final String PARTITIONED = "partitioned";
     private static final String FLAGS = "flags";
     private static final String SESSIONS = "spring-sessions";
     private static final String REGION_PREFIX = "hibernate:";
@@ -35,6 +36,18 @@ public record CacheDefinition(
     /** Returns a definition without expiry, bounds or attributes. */
     public static CacheDefinition named(String name) {
         return new CacheDefinition(name, ExpiryRule.ETERNAL, UNBOUNDED, UNBOUNDED, new TreeMap<>());
+    }
+
+    /** Returns whether the entries are spread over the shards. It is fixed when the cache is created. */
+    public boolean isPartitioned() {
+        return attributes.containsKey(PARTITIONED);
+    }
+
+    /** Returns a copy that is partitioned, or not. */
+    public CacheDefinition withPartitioned(boolean partitioned) {
+        TreeMap<String, String> changed = new TreeMap<>(attributes);
+        changed.compute(PARTITIONED, (attribute, before) -> partitioned ? "true" : null);
+        return new CacheDefinition(name, expiry, maxEntries, maxBytes, changed);
     }
 
     public boolean isBounded() {

@@ -18,6 +18,7 @@ final class CacheFootprint {
     private long charged;
 
     private long chargedSlots;
+    private long slotTableBytes;
     private long surplus;
 
     CacheFootprint(Footprint total, CacheDefinition definition) {
@@ -69,6 +70,12 @@ final class CacheFootprint {
         charge();
     }
 
+    /** Called after each change of a partition, whose tables are freed with their slots. */
+    void slotTablesResized(long bytes) {
+        slotTableBytes = bytes;
+        compacted();
+    }
+
     void redefined(CacheDefinition definition) {
         total.add(counter, -charged);
         charged = 0;
@@ -88,7 +95,7 @@ final class CacheFootprint {
 
     private void charge() {
         long now = entryBytes + (bounded ? (long) entries * total.policyBytes() : 0);
-        long slots = (long) peakEntries * total.slotBytes(bounded);
+        long slots = (long) peakEntries * total.slotBytes(bounded) + slotTableBytes;
         total.add(counter, now - charged);
         total.add(Counter.PINNED, slots - chargedSlots);
         charged = now;

@@ -183,6 +183,28 @@ public final class CacheMachine {
         }
 
         @Override
+        public void shard(ShardIdentity identity) {
+            state.shards().restore(identity);
+        }
+
+        @Override
+        public void partition(long partitionId, Partition partition) {
+            if (!Partition.isPartitionId(partitionId)) {
+                throw new IllegalStateException("snapshot has slots of an ordinary cache: " + partitionId);
+            }
+            state.shards().add(existing(partitionId).info(), partition);
+        }
+
+        @Override
+        public void staged(long partitionId, SlotChunk chunk) {
+            PartitionData partition = state.shards().data(partitionId);
+            if (partition == null) {
+                throw new IllegalStateException("snapshot refers to an undefined partition: " + partitionId);
+            }
+            partition.addStaged(chunk);
+        }
+
+        @Override
         public void lock(long cacheId, Bytes key, long token, long deadlineMillis) {
             existing(cacheId).locks().put(key, new CacheData.Lock(token, deadlineMillis));
         }

@@ -57,6 +57,7 @@ public final class CacheState {
 
     private final SoftLocks softLocks = new SoftLocks();
 
+    private final ShardLedger shards = new ShardLedger(this);
     private final CommandReader reader;
 
     private final Footprint footprint;
@@ -69,6 +70,11 @@ public final class CacheState {
     /** Returns the estimated heap use of this state. */
     public Footprint footprint() {
         return footprint;
+    }
+
+    /** Returns this group's place in a sharded cluster, and its partitions. */
+    public ShardLedger shards() {
+        return shards;
     }
 
     void countHistory() {
@@ -182,7 +188,16 @@ public final class CacheState {
     public List<CacheInfo> definitions() {
         List<CacheInfo> all = new ArrayList<>();
         all().forEach(data -> all.add(data.info()));
+        all.removeIf(info -> Partition.isPartitionId(info.id()));
         return all;
+    }
+
+    /** Like {@link #caches}, but with this shard's partition, and its share of the bounds, in place of each partitioned cache. */
+    public List<CacheInfo> storedCaches() {
+        List<CacheInfo> stored = new ArrayList<>(caches());
+        stored.removeIf(info -> shards.isPartitioned(info.id()));
+        shards.all().forEach(partition -> stored.add(inForce(partition.info())));
+        return stored;
     }
 
     /** Returns a counter that changes whenever an effective definition may have changed. */
@@ -196,14 +211,29 @@ public final class CacheState {
         } else {
             amendments.put(cacheId, List.copyOf(now));
         }
-        CacheReader cache = caches.get(cacheId);
-        CacheData data = cache == null ? null : cache.data();
-        if (cache != null && data != null) {
-            CacheInfo inForce = Amendment.inForce(data.info(), now);
-            amended.put(cacheId, inForce);
-            cache.bounded(inForce.definition().isBounded());
-            data.footprint().redefined(inForce.definition());
+        CacheData data = data(cacheId);
+        if (data == null || Partition.isPartitionId(cacheId)) {
+            countAmendment();
+            return;
         }
+        CacheInfo inForce = Amendment.inForce(data.info(), now);
+        redefine(inForce);
+        PartitionData partition = shards.data(Partition.idOf(cacheId));
+        if (partition != null) {
+            partition.setBounds(inForce.definition().maxEntries(), inForce.definition().maxBytes());
+        }
+    }
+
+    /** Sets the effective definition of an existing cache. */
+    void redefine(CacheInfo inForce) {
+        CacheReader cache = Objects.requireNonNull(caches.get(inForce.id()));
+        amended.put(inForce.id(), inForce);
+        cache.bounded(inForce.definition().isBounded());
+        Objects.requireNonNull(cache.data()).footprint().redefined(inForce.definition());
+        countAmendment();
+    }
+
+    private void countAmendment() {
         long before = timesAmended; // single writer
         timesAmended = before + 1;
     }
@@ -340,7 +370,9 @@ public final class CacheState {
         Revisions revisions = new Revisions();
         CacheData data = empty(info, revisions);
         caches.put(info.id(), new CacheReader(this, data, revisions));
-        names.put(info.definition().name(), info);
+        if (!Partition.isPartitionId(info.id())) {
+            names.put(info.definition().name(), info);
+        }
         footprint.add(Footprint.Counter.CACHES, Footprint.CACHE_BYTES);
         if (Amendment.of(info.definition()) != null) {
             long amended = Amendment.cacheId(info.definition());
@@ -356,7 +388,11 @@ public final class CacheState {
         if (existing != null) {
             return new Outcome(Outcome.Status.FAILED, existing.id(), null, existing.id());
         }
-        restore(new CacheInfo(stamp, definition));
+        CacheInfo info = new CacheInfo(stamp, definition);
+        restore(info);
+        if (level >= FeatureLevel.PARTITIONED_CACHES && definition.isPartitioned() && Amendment.of(definition) == null) {
+            shards.created(info);
+        }
         return new Outcome(Outcome.Status.HELD, 0, null, stamp);
     }
 
@@ -369,7 +405,11 @@ public final class CacheState {
         data.footprint().release();
         footprint.add(Footprint.Counter.GUARDS, -guardBytes(cacheId));
         footprint.add(Footprint.Counter.CACHES, -Footprint.CACHE_BYTES);
-        names.remove(data.info().definition().name());
+        if (Partition.isPartitionId(cacheId)) {
+            shards.destroyed(cacheId);
+        } else {
+            names.remove(data.info().definition().name());
+        }
         caches.remove(cacheId);
         cache.replace(null);
         amended.remove(cacheId);
@@ -382,6 +422,9 @@ public final class CacheState {
                             .toList());
         }
         changes.add(new Change(Change.Kind.DESTROYED, cacheId, Bytes.EMPTY, null, null, stamp));
+        if (shards.isPartitioned(cacheId)) {
+            destroy(Partition.idOf(cacheId), stamp, changes);
+        }
         return new Outcome(Outcome.Status.HELD, cacheId, null, 0);
     }
 

@@ -28,6 +28,16 @@ public record Change(
         /** The expiry time changed; value and version did not. */
         TOUCHED,
         CLEARED,
-        DESTROYED
+        DESTROYED,
+        /** An entry arrived with its hash slot. Not published to listeners. */
+        ATTACHED,
+        /** An entry left with its hash slot, or its slot was cleared. Not published to listeners. */
+        DETACHED,
+        /** A partition has given up slots. Only a router sees this and the following kinds. */
+        SLOTS_RELEASED,
+        /** A partition has received slots; the key is a {@link SlotArrival}. */
+        SLOTS_ACTIVATED,
+        /** Some slots of a partition were cleared. */
+        SLOTS_CLEARED
     }
 }

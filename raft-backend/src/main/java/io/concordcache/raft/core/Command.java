@@ -89,6 +89,9 @@ public sealed interface Command {
         @Override
         public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
             CacheData cache = state.data(cacheId);
+            if (state.shards().refusesWrite(cacheId, key, stamp)) {
+                return List.of(Outcome.MOVED);
+            }
             return List.of(cache == null ? Outcome.NO_CACHE : cache.write(this, stamp, changes));
         }
 
@@ -145,7 +148,9 @@ public sealed interface Command {
                 }
             }
             return writes.stream()
-                    .map(write -> cache.write(write, stamp, changes))
+                    .map(write -> state.shards().refusesWrite(cacheId, write.key(), stamp)
+                            ? Outcome.MOVED
+                            : cache.write(write, stamp, changes))
                     .toList();
         }
 
@@ -183,7 +188,7 @@ public sealed interface Command {
 
     /**
      * Refuses the loads that started before this command, and keeps the entries. The {@code afterVersion} is its
-     * timestamp.
+     * timestamp. For a {@link Partition}, the {@code beforeValue} is the set of slots that it covers.
      *
      * @param keys empty for all keys of the cache
      */
@@ -210,7 +215,12 @@ public sealed interface Command {
         @Override
         public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
             CacheData cache = state.data(cacheId);
-            return List.of(cache == null ? Outcome.NO_CACHE : cache.fenceLoads(keys, stamp));
+            Outcome fenced = cache == null ? Outcome.NO_CACHE : cache.fenceLoads(keys, stamp);
+            Partition partition = state.shards().partition(cacheId);
+            return List.of(
+                    partition == null
+                            ? fenced
+                            : new Outcome(fenced.status(), 0, partition.owned().toBytes(), stamp));
         }
 
         /** Reported as a change so that a later miss on any node has a later timestamp. */
@@ -251,6 +261,11 @@ public sealed interface Command {
     /** Creates a cache. Fails if the name is in use; {@code beforeVersion} is then the id of the existing cache. */
     record CreateCache(CacheDefinition definition) implements Command {
         @Override
+        public int level() {
+            return definition.isPartitioned() ? FeatureLevel.PARTITIONED_CACHES : FeatureLevel.INITIAL;
+        }
+
+        @Override
         public void needs(Needs needs) {
             String amended = Amendment.of(definition);
             needs.role(Role.ADMIN, amended == null ? definition.name() : amended);
@@ -277,6 +292,7 @@ public sealed interface Command {
         @Override
         public void touches(Touched touched) {
             touched.cache(cacheId);
+            touched.cache(Partition.idOf(cacheId)); // if it is partitioned
         }
     }
 
@@ -316,6 +332,9 @@ public sealed interface Command {
         @Override
         public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
             CacheData cache = state.data(cacheId);
+            if (state.shards().refusesWrite(cacheId, key, stamp)) {
+                return List.of(Outcome.MOVED);
+            }
             return List.of(cache == null ? Outcome.NO_CACHE : cache.lock(key, ttlMillis, stamp, changes));
         }
     }
@@ -330,6 +349,9 @@ public sealed interface Command {
         @Override
         public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
             CacheData cache = state.data(cacheId);
+            if (state.shards().refusesWrite(cacheId, key, stamp)) {
+                return List.of(Outcome.MOVED);
+            }
             return List.of(cache == null ? Outcome.NO_CACHE : cache.unlock(key, lock, stamp));
         }
     }
@@ -464,6 +486,29 @@ public sealed interface Command {
         public void touches(Touched touched) {
             fills.forEach(fill -> touched.key(fill.slot().cacheId(), fill.slot().key()));
             marks.forEach(mark -> touched.key(mark.cacheId(), mark.key()));
+        }
+    }
+
+    /** A step of the shard protocol. */
+    record Sharding(ShardCommand step) implements Command {
+        @Override
+        public int level() {
+            return FeatureLevel.PARTITIONED_CACHES;
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            step.needs(needs);
+        }
+
+        @Override
+        public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
+            return List.of(step.applyTo(state.shards(), stamp, changes));
+        }
+
+        @Override
+        public void touches(Touched touched) {
+            step.touches(touched);
         }
     }
 

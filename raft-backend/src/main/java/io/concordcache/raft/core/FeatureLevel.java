@@ -16,6 +16,9 @@ public final class FeatureLevel {
     /** Replicas apply the changed TTL of a Hibernate region; below this level they apply the one that it was created with. */
     public static final int REGION_TTL = 2;
 
+    /** Adds {@link Command.Sharding} and partitioned caches. */
+    public static final int PARTITIONED_CACHES = 2;
+
     /** The highest level that this release supports. */
     public static final int LATEST = GUARDED_LOADS;
 
@@ -23,6 +26,6 @@ public final class FeatureLevel {
 
     /** Returns the names of this release's features that are disabled at a level; empty at {@link #LATEST}. */
     public static List<String> disabledAt(int level) {
-        return level < GUARDED_LOADS ? List.of("guarded loads", "TTL changes of Hibernate regions") : List.of();
+        return level < GUARDED_LOADS ? List.of("guarded loads", "TTL changes of Hibernate regions", "partitioned caches") : List.of();
     }
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record Outcome(
         Status status, long beforeVersion, @Nullable Bytes beforeValue, long afterVersion) {
     static final Outcome NO_CACHE = new Outcome(Status.NO_CACHE, 0, null, 0);
+    static final Outcome MOVED = new Outcome(Status.MOVED, 0, null, 0);
 
     /** Whether the write was applied, and if not, why. */
     public enum Status {
@@ -24,7 +25,9 @@ public record Outcome(
         /** Another caller holds the key's lock; nothing changed, and the write can be retried. */
         LOCKED,
         /** The cache does not exist; nothing changed. */
-        NO_CACHE
+        NO_CACHE,
+        /** The key's hash slot is on another shard, or is moving there; nothing changed. Only a router sees this. */
+        MOVED
     }
 
     public boolean held() {

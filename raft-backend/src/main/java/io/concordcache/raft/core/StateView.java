@@ -41,7 +41,16 @@ public final class StateView implements AutoCloseable {
         /** Receives the chunks of a transfer, in order. */
         void transferPart(long id, int count, long deadlineMillis, Bytes content) throws X;
 
+        /** Called before the caches, unless the group was never part of a sharded cluster. */
+        default void shard(ShardIdentity identity) throws X {}
+
         void cache(CacheInfo info) throws X;
+
+        /** Follows {@link #cache} if that is a partition. */
+        default void partition(long partitionId, Partition partition) throws X {}
+
+        /** Receives the chunks that an incoming move has staged, in order. */
+        default void staged(long partitionId, SlotChunk chunk) throws X {}
 
         void lock(long cacheId, Bytes key, long token, long deadlineMillis) throws X;
 
@@ -71,7 +80,11 @@ public final class StateView implements AutoCloseable {
         }
     }
 
+    private record PartitionView(Partition partition, List<SlotChunk> staged) {}
+
     private final CacheState state;
+    private final ShardIdentity identity;
+    private final Map<Long, PartitionView> partitions = new TreeMap<>();
     private final AtomicLong retainedBytes = new AtomicLong();
     /** Why this view can no longer be visited; null while it is open. */
     private volatile @Nullable String ended;
@@ -94,6 +107,10 @@ public final class StateView implements AutoCloseable {
         this.state = state;
         lastStamp = state.lastStamp();
         level = state.level();
+        identity = state.shards().identity();
+        state.shards()
+                .all()
+                .forEach(data -> partitions.put(data.info().id(), new PartitionView(data.partition(), data.staged())));
         historyFloor = state.history().floor();
         history = state.history().view();
         state.sessions().forEach((client, session) -> sessions.put(client, session.copy()));
@@ -170,10 +187,20 @@ public final class StateView implements AutoCloseable {
                 visitor.transferPart(of.getKey(), transfer.count(), transfer.deadlineMillis(), part);
             }
         }
+        if (!identity.equals(ShardIdentity.NONE)) {
+            visitor.shard(identity);
+        }
         for (Iterator<CacheView> each = caches.iterator(); each.hasNext(); ) {
             CacheView cache = each.next();
             CacheInfo info = cache.data().info();
             visitor.cache(info);
+            PartitionView partition = partitions.get(info.id());
+            if (partition != null) {
+                visitor.partition(info.id(), partition.partition());
+                for (SlotChunk chunk : partition.staged()) {
+                    visitor.staged(info.id(), chunk);
+                }
+            }
             for (Map.Entry<Bytes, CacheData.Lock> lock : cache.locks().entrySet()) {
                 visitor.lock(
                         info.id(),
@@ -200,6 +227,7 @@ public final class StateView implements AutoCloseable {
 
     private <X extends Exception> void visitEntries(Visitor<X> visitor, CacheView cache, boolean isLast) throws X {
         RetainedEntries retained = cache.retained();
+        PartitionView partition = partitions.get(cache.data().info().id());
         Bytes previous = null;
         ListIterator<Bytes> keys =
                 retained.sortedKeys(cache.data().entries(), cache.size()).listIterator();
@@ -215,7 +243,8 @@ public final class StateView implements AutoCloseable {
             if (isLast) {
                 retained.pass(key);
             }
-            if (entry != null) {
+            // An entry that has arrived since the view was opened has an old version.
+            if (entry != null && (partition == null || partition.partition().owned().containsKey(key))) {
                 visitor.entry(cache.data().info().id(), key, entry);
             }
         }

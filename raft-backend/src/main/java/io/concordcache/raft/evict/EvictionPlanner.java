@@ -124,7 +124,7 @@ public final class EvictionPlanner {
     public List<Command.Write> applied(List<Change> changes, CacheState state) {
         lastStamp = state.lastStamp();
         List<Command.Write> evictions =
-                state.timesAmended() == policiesAmended ? List.of() : applyDefinitionUpdates(state);
+                state.timesAmended() == policiesAmended ? List.of() : applyDefinitionUpdates(changes, state);
         for (Change change : changes) {
             if (change.kind() == Change.Kind.DESTROYED) {
                 policies.remove(change.cacheId());
@@ -169,10 +169,16 @@ public final class EvictionPlanner {
     }
 
     /** Applies updated cache definitions, whose bounds may have changed. */
-    private List<Command.Write> applyDefinitionUpdates(CacheState state) {
+    private List<Command.Write> applyDefinitionUpdates(List<Change> changes, CacheState state) {
         policiesAmended = state.timesAmended();
         List<Command.Write> evictions = new ArrayList<>();
-        for (CacheInfo info : state.caches()) {
+        for (Change change : changes) { // a partition's bounds shrink with its slots, whose entries must not count against them
+            if (change.kind() == Change.Kind.DETACHED) {
+                policies.getOrDefault(change.cacheId(), Optional.empty())
+                        .ifPresent(policy -> evictions.addAll(policy.apply(change, List.of())));
+            }
+        }
+        for (CacheInfo info : state.storedCaches()) {
             Optional<EvictionPolicy> known = policies.get(info.id());
             if (!info.definition().isBounded()) {
                 policies.remove(info.id());
@@ -218,7 +224,7 @@ public final class EvictionPlanner {
         policiesAmended = state.timesAmended();
         lastStamp = state.lastStamp();
         List<Command.Write> evictions = new ArrayList<>();
-        for (CacheInfo info : state.caches()) {
+        for (CacheInfo info : state.storedCaches()) {
             if (info.definition().isBounded()) {
                 createPolicy(info, state, evictions);
             }

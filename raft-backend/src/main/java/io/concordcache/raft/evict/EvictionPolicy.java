@@ -210,7 +210,7 @@ final class EvictionPolicy {
     synchronized List<Command.Write> apply(Change change, List<Bytes> readsBefore) {
         recordReads(readsBefore, change.stamp() - 1);
         switch (change.kind()) {
-            case CREATED, UPDATED -> {
+            case CREATED, UPDATED, ATTACHED -> {
                 Entry entry = Objects.requireNonNull(change.after());
                 put(
                         change.key(),
@@ -218,7 +218,7 @@ final class EvictionPolicy {
                                 entry.version(),
                                 change.key().length() + entry.value().length()));
             }
-            case REMOVED, EXPIRED, EVICTED -> {
+            case REMOVED, EXPIRED, EVICTED, DETACHED -> {
                 TrackedEntry gone = entries.asMap().remove(change.key());
                 bytes -= gone == null ? 0 : gone.bytes;
             }
@@ -226,7 +226,7 @@ final class EvictionPolicy {
                 entries.invalidateAll();
                 bytes = 0;
             }
-            case TOUCHED, DESTROYED -> {}
+            case TOUCHED, DESTROYED, SLOTS_RELEASED, SLOTS_ACTIVATED, SLOTS_CLEARED -> {}
         }
         return drainVictims();
     }

@@ -1,5 +1,9 @@
 package io.concordcache.raft.member;
 
+import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.ShardLedger;
+import io.concordcache.raft.core.SlotChunk;
+import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.commit.StoreThreads;
@@ -168,6 +172,15 @@ public final class MemberStore implements CacheStore {
         return latest().replica.stateMachine();
     }
 
+    /** Returns the local shard state if this member leads a home shard; otherwise null. Does not block. */
+    public @Nullable ShardState leadingShardState() {
+        MemberComponents now = latest();
+        ShardLedger shards = now.replica.state().shards();
+        return shards.identity().shardId() == Topology.HOME && now.replica.isLeading()
+                ? shards.describe(now.consistency.nowMillis())
+                : null;
+    }
+
     // CacheStore
 
     @Override
@@ -199,7 +212,7 @@ public final class MemberStore implements CacheStore {
 
     private WritePipeline writesFor(Command command) {
         MemberComponents components = components();
-        LogEntryValidator.requireLevel(command, components.replica.level());
+        LogEntryValidator.requireAllowed(command, components.replica.level(), components.replica.state());
         return components.writes;
     }
 
@@ -249,6 +262,16 @@ public final class MemberStore implements CacheStore {
     @Override
     public List<CacheInfo> caches() {
         return components().reads.caches();
+    }
+
+    @Override
+    public ShardState shardState() {
+        return components().reads.shardState();
+    }
+
+    @Override
+    public @Nullable SlotChunk exportSlots(long partitionId, long move, @Nullable Bytes after) {
+        return components().reads.exportSlots(partitionId, move, after);
     }
 
     @Override

@@ -145,8 +145,8 @@ public final class BoundedStalenessCache implements ChangeListener {
     @Override
     public void changed(Change change) {
         switch (change.kind()) {
-            case CLEARED, DESTROYED -> clear();
-            case CREATED, UPDATED, REMOVED, EXPIRED, EVICTED, TOUCHED -> {
+            case CLEARED, DESTROYED, SLOTS_RELEASED, SLOTS_ACTIVATED, SLOTS_CLEARED -> clear();
+            case CREATED, UPDATED, REMOVED, EXPIRED, EVICTED, TOUCHED, ATTACHED, DETACHED -> {
                 changes.incrementAndGet(stripe(change.key()));
                 var unused = copies.remove(change.key());
             }

@@ -1,6 +1,6 @@
 package io.concordcache.raft.node;
 
-import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.raft.management.StoreBean;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
@@ -158,7 +158,7 @@ public final class NodeRegistry {
     public static CacheStore openPrivateStore(StoreSettings settings) {
         return settings instanceof MemberSettings member
                 ? MemberStore.start(member)
-                : ClientStore.connect((ClientSettings) settings);
+                : ShardClients.connect((ClientSettings) settings);
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.concordcache.raft.store;
 
+import java.util.function.LongUnaryOperator;
+import io.concordcache.raft.core.SlotChunk;
+import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
@@ -39,7 +42,10 @@ public interface CacheStore extends AutoCloseable {
     /** Submits a command that has a single outcome, and waits for it. See {@link #submit}. */
     Outcome execute(Command command);
 
-    /** Submits a {@link Command.Batch} and waits for its outcomes, one per write. */
+    /**
+     * Submits a {@link Command.Batch} and waits for its outcomes, one per write. In a partitioned cache each shard applies its writes
+     * separately, so some may be locked, or fail, while others are applied.
+     */
     List<Outcome> executeAll(Command.Batch batch);
 
     /**
@@ -178,6 +184,41 @@ public interface CacheStore extends AutoCloseable {
      */
     default long loadStamp() {
         return 0;
+    }
+
+    /**
+     * Like {@link #loadStamp()}, for a cache that may be partitioned. The result is valid only for this cache and this store.
+     *
+     * @param lockToken the token of the key lock that the caller has acquired; 0 for none
+     */
+    default long loadStamp(long cacheId, long lockToken) {
+        long stamp = loadStamp();
+        return stamp == 0 ? 0 : Math.max(stamp, lockToken);
+    }
+
+    /** Returns the {@linkplain #loadStamp(long, long) load timestamps} of all caches as of now, by cache id. Sends no request. */
+    default LongUnaryOperator loadStamps() {
+        long stamp = loadStamp();
+        return cacheId -> stamp;
+    }
+
+    /**
+     * Returns the partitions of this store's Raft group. Linearizable. For Concord's router and coordinator.
+     *
+     * @throws RequestRejectedException if the store does not support shards
+     */
+    default ShardState shardState() {
+        throw new RequestRejectedException(
+                RequestRejectedException.Reason.NOT_UNDERSTOOD, "this store does not support shards");
+    }
+
+    /**
+     * Returns the next chunk of a move, or null if the move is not frozen. For Concord's coordinator.
+     *
+     * @param after the last key of the previous chunk; null for the first
+     */
+    default @Nullable SlotChunk exportSlots(long partitionId, long move, @Nullable Bytes after) {
+        return null;
     }
 
     /**

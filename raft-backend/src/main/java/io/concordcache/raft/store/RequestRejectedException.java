@@ -25,7 +25,11 @@ public final class RequestRejectedException extends StoreException {
          * The write would exceed {@code memory.max}, and nothing can be evicted. It succeeds once memory has been
          * freed.
          */
-        STORE_FULL
+        STORE_FULL,
+        /** The request does not fit a partitioned cache, or the shards of the cluster; the message says why. */
+        PARTITIONED,
+        /** The shard does not own the key's hash slot. Only a router sees this. */
+        NOT_OWNER
     }
 
     private final Reason reason;
@@ -39,6 +43,19 @@ public final class RequestRejectedException extends StoreException {
     public static RequestRejectedException noSuchCache(long cacheId) {
         return new RequestRejectedException(
                 Reason.NO_SUCH_CACHE, "the cache " + cacheId + " does not exist; it may have been destroyed");
+    }
+
+    /** Returns the exception for a direct access to a partitioned cache, which needs a router. */
+    public static RequestRejectedException partitioned(String cache) {
+        return new RequestRejectedException(
+                Reason.PARTITIONED,
+                "the cache '" + cache + "' is partitioned; use it through a client of release 0.3.0 or newer, not"
+                        + " through an embedded member or an older client");
+    }
+
+    /** Returns the exception for a read of a hash slot that this shard does not own. */
+    public static RequestRejectedException notOwner() {
+        return new RequestRejectedException(Reason.NOT_OWNER, "this shard does not own the hash slot of the key");
     }
 
     public Reason reason() {

@@ -44,6 +44,9 @@ public final class Subscriptions {
             return;
         }
         for (Change change : changes) {
+            if (change.kind() == Change.Kind.ATTACHED || change.kind() == Change.Kind.DETACHED) {
+                continue;
+            }
             for (Listener listener : listeners.getOrDefault(change.cacheId(), List.of())) {
                 listener.delegate.changed(change);
             }

@@ -230,7 +230,8 @@ public final class CommandCodec {
         PUT_FROM_LOAD,
         INVALIDATE,
         SET_LEVEL,
-        FENCE_LOADS
+        FENCE_LOADS,
+        SHARDING
     }
 
     private enum ConditionTag {
@@ -323,6 +324,9 @@ public final class CommandCodec {
             EnumCodec.write(out, CommandTag.FENCE_LOADS);
             out.writeLong(fence.cacheId());
             FieldCodec.writeList(out, fence.keys(), ByteWriter::writeBytes);
+        } else if (command instanceof Command.Sharding sharding) {
+            EnumCodec.write(out, CommandTag.SHARDING);
+            ShardCodec.writeStep(out, sharding.step());
         } else {
             throw new IllegalStateException("no codec for command " + command.getClass());
         }
@@ -354,6 +358,7 @@ public final class CommandCodec {
             case PUT_FROM_LOAD -> new Command.PutFromLoad(readSlot(in), in.readLong(), in.readBytes());
             case SET_LEVEL -> new Command.SetLevel(in.readByte());
             case FENCE_LOADS -> new Command.FenceLoads(in.readLong(), FieldCodec.readList(in, ByteReader::readBytes));
+            case SHARDING -> new Command.Sharding(ShardCodec.readStep(in));
             case INVALIDATE -> new Command.Invalidate(readSlot(in));
         };
     }

@@ -303,6 +303,22 @@ public sealed interface Request {
         }
     }
 
+    /** Requests the group's {@link Response.Shard}. Linearizable. */
+    record Shard() implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+        }
+    }
+
+    /** Requests the next {@link Response.Exported} chunk of a move; see {@link io.concordcache.raft.core.ShardLedger#export}. */
+    record Export(long partitionId, long move, @Nullable Bytes after) implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.cluster();
+        }
+    }
+
     /** Recovers from quorum loss by continuing without the unreachable members. */
     record Recover() implements Request {
         @Override

@@ -62,7 +62,9 @@ public final class RequestCodec {
         RAISE_LEVEL,
         MEMORY,
         FORWARD,
-        SERVER_DEFINITION
+        SERVER_DEFINITION,
+        SHARD,
+        EXPORT
     }
 
     private RequestCodec() {}
@@ -159,6 +161,13 @@ public final class RequestCodec {
         } else if (request instanceof Request.ServerDefinition definition) {
             EnumCodec.write(out, RequestTag.SERVER_DEFINITION);
             out.writeString(definition.cache());
+        } else if (request instanceof Request.Shard) {
+            EnumCodec.write(out, RequestTag.SHARD);
+        } else if (request instanceof Request.Export export) {
+            EnumCodec.write(out, RequestTag.EXPORT);
+            out.writeLong(export.partitionId());
+            out.writeLong(export.move());
+            FieldCodec.writeOptional(out, export.after(), ByteWriter::writeBytes);
         } else if (request instanceof Request.Recover) {
             EnumCodec.write(out, RequestTag.RECOVER);
         } else if (request instanceof Request.Transfer transfer) {
@@ -257,6 +266,9 @@ public final class RequestCodec {
             case RAISE_LEVEL -> new Request.RaiseLevel(in.readByte());
             case MEMORY -> new Request.Memory();
             case SERVER_DEFINITION -> new Request.ServerDefinition(in.readString());
+            case SHARD -> new Request.Shard();
+            case EXPORT ->
+                new Request.Export(in.readLong(), in.readLong(), FieldCodec.readOptional(in, ByteReader::readBytes));
             case RECOVER -> new Request.Recover();
             case TRANSFER -> new Request.Transfer(in.readString());
             case SNAPSHOT -> new Request.Snapshot(in.readString());

@@ -1,5 +1,7 @@
 package io.concordcache.raft.wire;
 
+import io.concordcache.raft.core.SlotChunk;
+import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
@@ -303,6 +305,12 @@ public sealed interface Response {
 
     /** The definition that the responding member's settings give a cache. */
     record ServerDefinition(CacheDefinition definition) implements Response {}
+
+    /** A group's partitions, as of this log index or later. */
+    record Shard(ShardState state, long index) implements Response {}
+
+    /** A chunk of a move; null if the move is no longer frozen. */
+    record Exported(@Nullable SlotChunk chunk) implements Response {}
 
     /** The next chunk of a streamed {@link SnapshotCodec snapshot}. */
     record BackupChunk(Bytes bytes) implements Response {}

@@ -66,7 +66,9 @@ public final class ResponseCodec {
         STATUS_WITH_LEVEL,
         MEMORY,
         STATUS_WITH_MEMORY,
-        SERVER_DEFINITION
+        SERVER_DEFINITION,
+        SHARD,
+        EXPORTED
     }
 
     private ResponseCodec() {}
@@ -201,6 +203,13 @@ public final class ResponseCodec {
         } else if (response instanceof Response.ServerDefinition server) {
             EnumCodec.write(out, ResponseTag.SERVER_DEFINITION);
             CommandCodec.writeDefinition(out, server.definition());
+        } else if (response instanceof Response.Shard shard) {
+            EnumCodec.write(out, ResponseTag.SHARD);
+            ShardCodec.writeState(out, shard.state());
+            out.writeLong(shard.index());
+        } else if (response instanceof Response.Exported exported) {
+            EnumCodec.write(out, ResponseTag.EXPORTED);
+            FieldCodec.writeOptional(out, exported.chunk(), ShardCodec::writeChunk);
         } else if (response instanceof Response.BackupChunk chunk) {
             EnumCodec.write(out, ResponseTag.CHUNK);
             out.writeBytes(chunk.bytes());
@@ -280,6 +289,8 @@ public final class ResponseCodec {
                 new Response.Memory(
                         readMemory(in), new DataBounds(in.readVarLong(), in.readVarLong(), in.readVarLong()));
             case SERVER_DEFINITION -> new Response.ServerDefinition(CommandCodec.readDefinition(in));
+            case SHARD -> new Response.Shard(ShardCodec.readState(in), in.readLong());
+            case EXPORTED -> new Response.Exported(FieldCodec.readOptional(in, ShardCodec::readChunk));
             case CHUNK -> new Response.BackupChunk(in.readBytes());
         };
     }

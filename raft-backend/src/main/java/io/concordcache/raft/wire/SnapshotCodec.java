@@ -1,5 +1,8 @@
 package io.concordcache.raft.wire;
 
+import io.concordcache.raft.core.SlotChunk;
+import io.concordcache.raft.core.ShardIdentity;
+import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheMachine;
@@ -62,7 +65,10 @@ public final class SnapshotCodec {
         CONTENDED,
         ENDED_LOCK,
         LEVEL,
-        ABSENT_KEY
+        ABSENT_KEY,
+        SHARD,
+        PARTITION,
+        STAGED
     }
 
     private SnapshotCodec() {}
@@ -72,7 +78,7 @@ public final class SnapshotCodec {
 
     /** Returns a close lower bound on the bytes that the cache entries of this state take in a snapshot. */
     public static long entryBytes(CacheState state) {
-        return state.definitions().stream()
+        return state.storedCaches().stream()
                 .mapToLong(cache -> state.bytes(cache.id()) + (long) state.size(cache.id()) * ENTRY_FRAMING_BYTES)
                 .sum();
     }
@@ -331,11 +337,45 @@ public final class SnapshotCodec {
         }
 
         @Override
+        public void shard(ShardIdentity identity) throws IOException {
+            if (version >= FeatureLevel.PARTITIONED_CACHES) {
+                begin(Tag.SHARD);
+                ShardCodec.writeIdentity(content, identity);
+                flush();
+            }
+        }
+
+        @Override
+        public void partition(long partitionId, Partition partition) throws IOException {
+            begin(Tag.PARTITION);
+            content.writeLong(partitionId);
+            ShardCodec.writePartition(content, partition);
+            flushFor(partitionId);
+        }
+
+        @Override
+        public void staged(long partitionId, SlotChunk chunk) throws IOException {
+            begin(Tag.STAGED);
+            content.writeLong(partitionId);
+            ShardCodec.writeChunk(content, chunk);
+            flushFor(partitionId);
+        }
+
+        /** Writes a record of this cache, unless that is a partition and the format has none. */
+        private void flushFor(long cacheId) throws IOException {
+            if (Partition.isPartitionId(cacheId) && version < FeatureLevel.PARTITIONED_CACHES) {
+                content.clear();
+            } else {
+                flush();
+            }
+        }
+
+        @Override
         public void cache(CacheInfo info) throws IOException {
             begin(Tag.CACHE);
             content.writeLong(info.id());
             CommandCodec.writeDefinition(content, info.definition());
-            flush();
+            flushFor(info.id());
         }
 
         @Override
@@ -345,7 +385,7 @@ public final class SnapshotCodec {
             content.writeBytes(key);
             content.writeLong(token);
             content.writeVarLong(deadlineMillis);
-            flush();
+            flushFor(cacheId);
         }
 
         @Override
@@ -356,7 +396,7 @@ public final class SnapshotCodec {
             content.writeLong(entry.version());
             content.writeVarLong(entry.expiresAtMillis() == Expiry.NEVER ? 0 : entry.expiresAtMillis());
             content.writeBytes(entry.value());
-            flush();
+            flushFor(cacheId);
         }
 
         @Override
@@ -364,7 +404,7 @@ public final class SnapshotCodec {
             begin(Tag.GUARD);
             content.writeLong(cacheId);
             content.writeLong(floor);
-            flush();
+            flushFor(cacheId);
         }
 
         @Override
@@ -373,7 +413,7 @@ public final class SnapshotCodec {
             content.writeLong(cacheId);
             content.writeBytes(key);
             content.writeLong(stamp);
-            flush();
+            flushFor(cacheId);
         }
 
         @Override
@@ -486,6 +526,9 @@ public final class SnapshotCodec {
                 case ENDED_LOCK -> into.endedLock(CommandCodec.readLockId(record), record.readVarLong());
                 case LEVEL -> into.level(readLevel(record), record.readLong());
                 case ABSENT_KEY -> into.absentKey((int) record.readVarLong(), record.readLong());
+                case SHARD -> into.shard(ShardCodec.readIdentity(record));
+                case PARTITION -> into.partition(record.readLong(), ShardCodec.readPartition(record));
+                case STAGED -> into.staged(record.readLong(), ShardCodec.readChunk(record));
                 case END -> {
                     record.expectEnd();
                     return false;

@@ -1,5 +1,8 @@
 package io.concordcache.raft.local;
 
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.SlotChunk;
+import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
@@ -102,6 +105,10 @@ public final class LocalStore implements CacheStore {
         if (!machine.state().exists(cacheId)) {
             throw RequestRejectedException.noSuchCache(cacheId);
         }
+        Partition partition = machine.state().shards().partition(cacheId);
+        if (partition != null && !partition.ownedSince(partition, keys)) {
+            throw RequestRejectedException.notOwner();
+        }
         List<@Nullable Entry> entries = read(cacheId, keys);
         long now = clockMillis.getAsLong();
         if (entries.stream().anyMatch(entry -> entry != null && entry.isExpiredAt(now))) {
@@ -145,6 +152,17 @@ public final class LocalStore implements CacheStore {
     public synchronized Subscription subscribe(long cacheId, ChangeListener listener) {
         requireOpen();
         return subscriptions.add(cacheId, listener);
+    }
+
+    @Override
+    public synchronized ShardState shardState() {
+        requireOpen();
+        return machine.state().shards().describe(nowMillis());
+    }
+
+    @Override
+    public synchronized @Nullable SlotChunk exportSlots(long partitionId, long move, @Nullable Bytes after) {
+        return machine.state().shards().export(partitionId, move, after, 4096);
     }
 
     @Override

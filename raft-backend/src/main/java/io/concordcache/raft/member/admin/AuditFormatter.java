@@ -103,6 +103,7 @@ public final class AuditFormatter {
                     case HELD -> "done";
                     case FAILED -> "failed: it already exists";
                     case LOCKED -> "failed: locked";
+                    case MOVED -> "failed: on another shard";
                     case NO_CACHE -> "failed: there is no such cache";
                 };
             case FORGOTTEN, CLIENT_UNKNOWN -> "failed: the session is no longer known";

@@ -109,7 +109,7 @@ public final class MemberStatusReporter {
                     self, ClusterStatus.Role.IMPAIRED, 0, -1, -1, -1, 0, 0, ownProblem(), leasedClients());
         }
         RatisStateMachine machine = replica.stateMachine();
-        List<CacheInfo> caches = machine.state().caches();
+        List<CacheInfo> caches = machine.state().storedCaches();
         long entries = 0;
         for (CacheInfo cache : caches) {
             entries += machine.state().size(cache.id());

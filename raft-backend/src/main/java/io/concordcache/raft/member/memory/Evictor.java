@@ -1,5 +1,6 @@
 package io.concordcache.raft.member.memory;
 
+import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
@@ -242,7 +243,7 @@ public final class Evictor {
         }
         for (Command command : round) {
             var unused = commit.submit(command, CommandCodec.sizeBound(command))
-                    .whenComplete((outcomes, failure) -> done(command, failure));
+                    .whenComplete((outcomes, failure) -> done(command, outcomes, failure));
         }
     }
 
@@ -255,7 +256,7 @@ public final class Evictor {
             return;
         }
         if (pressure.hasLargeGuards(now)) {
-            now.caches().stream()
+            now.storedCaches().stream()
                     .map(CacheInfo::id)
                     .filter(cacheId -> now.guardBytes(cacheId) > 0)
                     .max(Comparator.comparingLong(now::guardBytes))
@@ -305,20 +306,32 @@ public final class Evictor {
      * Retries evictions that may not have been applied in the next round, because the policy has forgotten these
      * entries.
      */
-    private void done(Command command, @Nullable Throwable failure) {
+    private void done(Command command, @Nullable List<Outcome> outcomes, @Nullable Throwable failure) {
+        boolean mustRetry = false;
         synchronized (this) {
-            if (failure != null && lead.isLocal() && command instanceof Command.Batch batch) {
-                Map<Bytes, Command.Write> again = due.computeIfAbsent(batch.cacheId(), id -> new LinkedHashMap<>());
-                batch.writes().forEach(victim -> again.putIfAbsent(victim.key(), victim));
+            if (lead.isLocal() && command instanceof Command.Batch batch) {
+                for (int i = 0; i < batch.writes().size(); i++) {
+                    Command.Write victim = batch.writes().get(i);
+                    if (outcomes == null || isFrozen(victim, outcomes.get(i))) {
+                        due.computeIfAbsent(batch.cacheId(), id -> new LinkedHashMap<>())
+                                .putIfAbsent(victim.key(), victim);
+                        mustRetry = true;
+                    }
+                }
             }
             inFlight--;
         }
-        if (failure != null) {
+        if (failure != null || mustRetry) {
             scheduleReport();
         } else if (isDue()) {
             sendSoon();
         } else if (lead.isLocal()) {
             checkPressure(state.get());
         }
+    }
+
+    /** Whether the victim's slot was frozen for a move, which may still be cancelled. */
+    private boolean isFrozen(Command.Write victim, Outcome outcome) {
+        return outcome.status() == Outcome.Status.MOVED && state.get().get(victim.cacheId(), victim.key()) != null;
     }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.raft.member.memory;
 
+import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheReader;
@@ -81,6 +82,9 @@ final class WriteCost {
             boolean isNew = Amendment.of(create.definition()) == null
                     && state.cache(create.definition().name()) == null;
             smallGrowth += isNew ? Footprint.CACHE_BYTES : 0;
+        } else if (command instanceof Command.Sharding sharding && sharding.step() instanceof ShardCommand.Import stage) {
+            CacheReader partition = state.reader(stage.partitionId());
+            growth += stage.chunk().heapBytes(state.footprint(), partition != null && partition.isBounded());
         } else if (command instanceof Command.Part part) {
             add(part);
         }

@@ -1,5 +1,7 @@
 package io.concordcache.raft.member.read;
 
+import java.util.List;
+import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheReader;
 import io.concordcache.raft.core.CacheState;
@@ -40,6 +42,12 @@ public final class MemberReader implements EntryReader {
 
     @Override
     public @Nullable Entry get(Bytes key, ReadLevel level) {
+        return Partition.isPartitionId(cacheId)
+                ? consistency.<@Nullable Entry>readOwned(cacheId, List.of(key), () -> lookUp(key, level))
+                : lookUp(key, level);
+    }
+
+    private @Nullable Entry lookUp(Bytes key, ReadLevel level) {
         RatisStateMachine from = replica.stateMachine();
         replica.checkReadable();
         Entry entry;

@@ -1,5 +1,9 @@
 package io.concordcache.raft.member.read;
 
+import java.util.List;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.commit.WritePipeline;
@@ -240,13 +244,35 @@ public final class ReadConsistency {
      * a read lease, so its absence is confirmed with a quorum.
      */
     public void checkExists(long cacheId) {
-        if (replica.state().exists(cacheId)) {
-            return;
-        }
-        awaitReady(ReadLevel.LINEARIZABLE);
         if (!replica.state().exists(cacheId)) {
+            awaitReady(ReadLevel.LINEARIZABLE);
+        }
+        CacheState state = replica.state();
+        if (!state.exists(cacheId)) {
             throw RequestRejectedException.noSuchCache(cacheId);
         }
+        CacheInfo partitioned = state.shards().isPartitioned(cacheId) ? state.cache(cacheId) : null;
+        if (partitioned != null) {
+            throw RequestRejectedException.partitioned(partitioned.definition().name());
+        }
+    }
+
+    /**
+     * Runs a read of a partition.
+     *
+     * @throws RequestRejectedException unless this shard owned the slots of all keys from before the read until after it
+     */
+    <T extends @Nullable Object> T readOwned(long partitionId, List<Bytes> keys, Supplier<T> read) {
+        Partition before = replica.state().shards().partition(partitionId);
+        if (before == null || !before.ownedSince(before, keys)) {
+            throw RequestRejectedException.notOwner();
+        }
+        T result = read.get();
+        Partition after = replica.state().shards().partition(partitionId);
+        if (after == null || !after.ownedSince(before, keys)) {
+            throw RequestRejectedException.notOwner();
+        }
+        return result;
     }
 
     // Time

@@ -1,5 +1,8 @@
 package io.concordcache.raft.member.read;
 
+import io.concordcache.raft.core.SlotChunk;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
@@ -15,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads from a member's replica, at the consistency that {@link ReadConsistency} enforces. Thread-safe. */
 public final class ReplicaReader {
+    private static final int EXPORT_BYTES = 256 << 10;
+
     private final ReadConsistency consistency;
     private final Replica replica;
     private final Evictor evictor;
@@ -33,6 +38,12 @@ public final class ReplicaReader {
     }
 
     public List<@Nullable Entry> getAll(long cacheId, List<Bytes> keys, ReadLevel level) {
+        return Partition.isPartitionId(cacheId)
+                ? consistency.readOwned(cacheId, keys, () -> lookUpAll(cacheId, keys, level))
+                : lookUpAll(cacheId, keys, level);
+    }
+
+    private List<@Nullable Entry> lookUpAll(long cacheId, List<Bytes> keys, ReadLevel level) {
         RatisStateMachine from =
                 consistency.awaitReadable(level, leases -> leases.mayReadAll(cacheId, keys, System.nanoTime()));
         List<@Nullable Entry> entries = readAll(from, cacheId, keys, level);
@@ -49,10 +60,17 @@ public final class ReplicaReader {
 
     /** As {@link #getAll} at level {@link ReadLevel#LINEARIZABLE}, but returns null if that would block. */
     public @Nullable List<@Nullable Entry> tryGetAll(long cacheId, List<Bytes> keys) {
+        return Partition.isPartitionId(cacheId)
+                ? consistency.<@Nullable List<@Nullable Entry>>readOwned(cacheId, keys, () -> tryLookUpAll(cacheId, keys))
+                : tryLookUpAll(cacheId, keys);
+    }
+
+    private @Nullable List<@Nullable Entry> tryLookUpAll(long cacheId, List<Bytes> keys) {
         RatisStateMachine from = replica.stateMachine();
         if (replica.unreadable() != null
                 || !(from.leases().mayReadAll(cacheId, keys, System.nanoTime()) || replica.isSoleMemberAndLeader())
-                || !from.state().exists(cacheId)) {
+                || !from.state().exists(cacheId)
+                || from.state().shards().isPartitioned(cacheId)) {
             return null;
         }
         CacheState state = from.state();
@@ -142,6 +160,20 @@ public final class ReplicaReader {
     public List<CacheInfo> caches() {
         consistency.awaitReady(ReadLevel.LINEARIZABLE);
         return replica.state().caches();
+    }
+
+    /** As {@link io.concordcache.raft.store.CacheStore#shardState}. */
+    public ShardState shardState() {
+        consistency.awaitReady(ReadLevel.LINEARIZABLE);
+        return replica.state().shards().describe(consistency.nowMillis());
+    }
+
+    /** As {@link io.concordcache.raft.store.CacheStore#exportSlots}. */
+    public @Nullable SlotChunk exportSlots(long partitionId, long move, @Nullable Bytes after) {
+        consistency.awaitReady(ReadLevel.LINEARIZABLE);
+        CacheState state = replica.state();
+        SlotChunk chunk = state.shards().export(partitionId, move, after, EXPORT_BYTES);
+        return state.isReleased() ? null : chunk;
     }
 
     /** Returns the applied index, which is at least the index of every write acknowledged before the call. */

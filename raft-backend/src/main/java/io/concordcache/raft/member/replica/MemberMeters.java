@@ -40,7 +40,7 @@ public final class MemberMeters {
                 case REMOVED -> increment(removals);
                 case EVICTED -> increment(evictions);
                 case EXPIRED -> increment(expirations);
-                case TOUCHED, CLEARED, DESTROYED -> {}
+                case TOUCHED, CLEARED, DESTROYED, ATTACHED, DETACHED, SLOTS_RELEASED, SLOTS_ACTIVATED, SLOTS_CLEARED -> {}
             }
         }
 
@@ -130,7 +130,7 @@ public final class MemberMeters {
     public List<CacheMetrics> caches(CacheState state) {
         Map<String, CacheUse> used = uses.now();
         List<CacheMetrics> all = new ArrayList<>();
-        for (CacheInfo info : state.caches()) {
+        for (CacheInfo info : state.storedCaches()) {
             String name = info.definition().name();
             Stored stored = of(info.id()).toMetrics(state.size(info.id()), state.bytes(info.id()));
             all.add(new CacheMetrics(name, stored, used.getOrDefault(name, CacheUse.NONE)));

@@ -32,7 +32,7 @@ public final class LogEntryValidator {
         long size = 0;
         for (Command command : entry.commands()) {
             size += CommandCodec.sizeBound(command);
-            requireLevel(command, machine.state().level());
+            requireAllowed(command, machine.state().level(), machine.state());
             if (command instanceof Command.Part part) {
                 check(part, machine);
             }
@@ -44,6 +44,16 @@ public final class LogEntryValidator {
                             + settings.limits().logEntryBytes()
                             + " (setting limits.log-entry): use the same value on members and clients");
         }
+    }
+
+    /**
+     * Checks that the feature level and the shards allow a command.
+     *
+     * @throws RequestRejectedException if they do not
+     */
+    public static void requireAllowed(Command command, int level, CacheState state) {
+        requireLevel(command, level);
+        ShardRules.check(command, state);
     }
 
     /**
@@ -89,7 +99,7 @@ public final class LogEntryValidator {
         }
         Command whole = part.isLast() ? completedBy(machine, part) : null;
         if (whole != null) {
-            requireLevel(whole, machine.state().level());
+            requireAllowed(whole, machine.state().level(), machine.state());
         }
     }
 

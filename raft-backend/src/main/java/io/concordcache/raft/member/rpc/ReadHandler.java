@@ -1,5 +1,6 @@
 package io.concordcache.raft.member.rpc;
 
+import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
@@ -60,6 +61,11 @@ public final class ReadHandler implements MemberService.RequestHandler {
             return new Response.Entries(List.of(), acknowledged, acknowledged, consistency.nowMillis());
         } else if (request instanceof Request.Caches) {
             return caches();
+        } else if (request instanceof Request.Shard) {
+            ShardState state = reads.shardState();
+            return new Response.Shard(state, replica.newestIndex());
+        } else if (request instanceof Request.Export export) {
+            return new Response.Exported(reads.exportSlots(export.partitionId(), export.move(), export.after()));
         } else if (request instanceof Request.Used used) {
             evictor.recordRemoteReads(used);
             return new Response.Done();

@@ -536,8 +536,11 @@ public final class RatisStateMachine extends BaseStateMachine {
     /** On the leader: prefixes the entry with the leader's time. Must not throw. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
-        long now = clock.millis();
         Message message = request.getMessage();
+        if (message instanceof EntryMessage local) {
+            passSourceClock(local.entry());
+        }
+        long now = clock.millis();
         ByteString time = UnsafeByteOperations.unsafeWrap(
                 ByteBuffer.allocate(Long.BYTES).putLong(now).flip());
         ByteString data = time.concat(message.getContent());
@@ -554,6 +557,15 @@ public final class RatisStateMachine extends BaseStateMachine {
             }
         }
         return transaction.setLogData(data).build();
+    }
+
+    /** Versions must keep growing when a slot arrives from a shard whose clock is ahead. */
+    private void passSourceClock(LogEntry entry) {
+        for (Command command : entry.commands()) {
+            if (command instanceof Command.Sharding sharding && sharding.step().after() > 0) {
+                clock.startFrom(Stamp.millis(sharding.step().after()) + 1);
+            }
+        }
     }
 
     /**

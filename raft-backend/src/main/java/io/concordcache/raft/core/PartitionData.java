@@ -1,0 +1,278 @@
+package io.concordcache.raft.core;
+
+import static io.concordcache.raft.core.ShardLedger.FAILED;
+import static io.concordcache.raft.core.ShardLedger.HELD;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the steps of a move to one {@link Partition} and its entries. Single writer.
+ *
+ * <p>Readers check ownership before and after they read an entry. So slots are given up before their entries are removed, and owned only
+ * after their entries are stored.
+ */
+final class PartitionData {
+    /** What an entry adds to the size of a move beyond its key and value, so that tiny entries do not make a long move. */
+    private static final int ENTRY_BYTES = 128;
+
+    private final CacheState state;
+    private final CacheInfo info;
+    private final List<SlotChunk> staged = new ArrayList<>();
+    private volatile Partition partition;
+
+    PartitionData(CacheState state, CacheInfo info, Partition partition) {
+        this.state = state;
+        this.info = info;
+        this.partition = partition;
+        applyBounds();
+    }
+
+    CacheInfo info() {
+        return info;
+    }
+
+    Partition partition() {
+        return partition;
+    }
+
+    List<SlotChunk> staged() {
+        return List.copyOf(staged);
+    }
+
+    private CacheData cache() {
+        return Objects.requireNonNull(state.data(info.id()));
+    }
+
+    private void update(Partition next) {
+        partition = next;
+    }
+
+    void setBounds(long maxEntries, long maxBytes) {
+        update(partition.withBounds(maxEntries, maxBytes));
+        applyBounds();
+    }
+
+    private void applyBounds() {
+        Partition now = partition;
+        CacheDefinition first = info.definition();
+        CacheInfo share = new CacheInfo(
+                info.id(),
+                new CacheDefinition(
+                        first.name(),
+                        first.expiry(),
+                        now.share(now.maxEntries()),
+                        now.share(now.maxBytes()),
+                        first.attributes()));
+        if (!share.equals(state.cache(info.id()))) {
+            state.redefine(share);
+        }
+    }
+
+    void thaw() {
+        update(partition.thawed());
+    }
+
+    Outcome freeze(ShardCommand.Freeze freeze, long stamp) {
+        Partition.Outgoing move = partition.outgoing();
+        if (move == null) {
+            SlotSet slots = lowestSlots(freeze.candidates().intersection(partition.owned()), freeze.maxBytes());
+            if (slots.isEmpty()) {
+                return FAILED;
+            }
+            long deadline = Expiry.after(freeze.timeoutMillis()).deadline(Stamp.millis(stamp), Expiry.NEVER);
+            move = new Partition.Outgoing(freeze.epoch(), freeze.target(), slots, deadline, 0);
+            update(partition.withOutgoing(move));
+        }
+        return move.move() == freeze.epoch() && move.target() == freeze.target() && move.isFrozenAt(stamp)
+                ? held(move.slots(), stamp)
+                : FAILED;
+    }
+
+    private static Outcome held(SlotSet slots, long stamp) {
+        return new Outcome(Outcome.Status.HELD, 0, slots.toBytes(), stamp);
+    }
+
+    private SlotSet lowestSlots(SlotSet candidates, long maxBytes) {
+        CacheData cache = cache();
+        long bytes = 0;
+        int[] slots = candidates.toArray();
+        for (int slot : slots) {
+            for (Map.Entry<Bytes, Entry> each : cache.slot(slot).entrySet()) {
+                bytes += size(each.getKey(), each.getValue());
+            }
+            if (bytes > maxBytes && slot != slots[0]) {
+                return SlotSet.where(lower -> lower < slot && candidates.contains(lower));
+            }
+        }
+        return candidates;
+    }
+
+    private static long size(Bytes key, Entry entry) {
+        return (long) ENTRY_BYTES + key.length() + entry.valueLength();
+    }
+
+    /** See {@link ShardLedger#export}. Any thread. */
+    @Nullable
+    SlotChunk export(long moveId, @Nullable Bytes after, int maxBytes) {
+        Partition.Outgoing move = partition.outgoing();
+        CacheData cache = state.data(info.id());
+        if (cache == null || move == null || move.move() != moveId || move.released() != 0) {
+            return null;
+        }
+        List<SlotChunk.KeyLock> locks = new ArrayList<>();
+        if (after == null) {
+            cache.locks().forEach((key, lock) -> {
+                if (move.slots().containsKey(key)) {
+                    locks.add(new SlotChunk.KeyLock(key, lock.token(), lock.deadlineMillis()));
+                }
+            });
+        }
+        return new SlotChunk(entriesAfter(cache, move.slots(), after, maxBytes), locks);
+    }
+
+    private static List<SlotChunk.KeyedEntry> entriesAfter(
+            CacheData cache, SlotSet slots, @Nullable Bytes after, int maxBytes) {
+        List<SlotChunk.KeyedEntry> entries = new ArrayList<>();
+        int first = after == null ? -1 : SlotSet.slotOf(after);
+        long bytes = 0;
+        for (int slot : slots.toArray()) {
+            SortedMap<Bytes, Entry> sorted = slot < first ? new TreeMap<>() : new TreeMap<>(cache.slot(slot));
+            for (Map.Entry<Bytes, Entry> each : sorted.entrySet()) {
+                if (after != null && slot == first && each.getKey().compareTo(after) <= 0) {
+                    continue;
+                }
+                bytes += size(each.getKey(), each.getValue());
+                if (bytes > maxBytes && !entries.isEmpty()) {
+                    return entries;
+                }
+                entries.add(new SlotChunk.KeyedEntry(each.getKey(), each.getValue()));
+            }
+        }
+        return entries;
+    }
+
+    Outcome stage(ShardCommand.Import step) {
+        Partition.Incoming move = new Partition.Incoming(step.epoch(), step.source(), step.slots());
+        Partition.Incoming known = partition.incoming();
+        if ((known != null && !known.equals(move))
+                || step.index() > staged.size()
+                || !step.slots().intersection(partition.owned()).isEmpty()
+                || !step.chunk().entries().stream().allMatch(each -> step.slots().containsKey(each.key()))) {
+            return FAILED;
+        }
+        if (step.index() == staged.size()) {
+            update(partition.withIncoming(move));
+            addStaged(step.chunk());
+        }
+        return HELD;
+    }
+
+    void addStaged(SlotChunk chunk) {
+        staged.add(chunk);
+        state.footprint().add(Footprint.Counter.PINNED, chunk.heapBytes(state.footprint(), false));
+    }
+
+    void discardStaged() {
+        Footprint footprint = state.footprint();
+        staged.forEach(chunk -> footprint.add(Footprint.Counter.PINNED, -chunk.heapBytes(footprint, false)));
+        staged.clear();
+    }
+
+    Outcome release(long moveId, long stamp, List<Change> changes) {
+        Partition.Outgoing move = partition.outgoing();
+        if (move == null || move.move() != moveId || (move.released() == 0 && !move.isFrozenAt(stamp))) {
+            return FAILED;
+        }
+        if (move.released() == 0) {
+            move = new Partition.Outgoing(moveId, move.target(), move.slots(), move.deadlineMillis(), stamp);
+            update(partition.withOutgoing(move).losing(move.slots(), stamp));
+            removeSlots(move.slots(), stamp, changes);
+            changes.add(marker(Change.Kind.SLOTS_RELEASED, stamp));
+        }
+        return new Outcome(Outcome.Status.HELD, 0, null, move.released());
+    }
+
+    private void removeSlots(SlotSet slots, long stamp, List<Change> changes) {
+        cache().detach(slots, stamp, changes);
+        cache().locks().keySet().removeIf(slots::containsKey);
+        applyBounds();
+    }
+
+    private Change marker(Change.Kind kind, long stamp) {
+        return new Change(kind, info.id(), Bytes.EMPTY, null, null, stamp);
+    }
+
+    Outcome activate(long moveId, long released, long stamp, List<Change> changes) {
+        Partition.Incoming move = partition.incoming();
+        if (move == null || move.move() != moveId || stamp <= released) {
+            return FAILED;
+        }
+        CacheData cache = cache();
+        changes.add(new SlotArrival(move.source(), released).toChange(info.id(), stamp));
+        for (SlotChunk chunk : staged) {
+            for (SlotChunk.KeyedEntry each : chunk.entries()) {
+                if (!each.entry().isExpiredAt(Stamp.millis(released))) { // otherwise the source has reported its expiry
+                    cache.attach(each.key(), each.entry(), stamp, changes);
+                }
+            }
+            chunk.locks().forEach(lock -> cache.addLock(lock.key(), new CacheData.Lock(lock.token(), lock.deadlineMillis())));
+        }
+        discardStaged();
+        addSlots(partition.withIncoming(null), move.slots(), stamp);
+        return HELD;
+    }
+
+    /** The history of removed keys does not move, so all loads that are in progress are refused. */
+    private void addSlots(Partition to, SlotSet slots, long stamp) {
+        cache().validator().raise(stamp - 1);
+        update(to.gaining(slots, stamp));
+        applyBounds();
+    }
+
+    Outcome endMove(long moveId) {
+        Partition.Outgoing outgoing = partition.outgoing();
+        Partition.Incoming incoming = partition.incoming();
+        if (outgoing != null && outgoing.move() == moveId) {
+            update(partition.withOutgoing(null));
+        }
+        if (incoming != null && incoming.move() == moveId) {
+            update(partition.withIncoming(null));
+            discardStaged();
+        }
+        return HELD;
+    }
+
+    Outcome repair(ShardCommand.Repair repair, long stamp, List<Change> changes) {
+        if (partition.outgoing() != null || partition.incoming() != null || stamp <= repair.after()) {
+            return FAILED;
+        }
+        if (!repair.discard().isEmpty()) {
+            update(partition.losing(repair.discard(), stamp));
+            removeSlots(repair.discard(), stamp, changes);
+        }
+        if (!repair.adopt().isEmpty()) {
+            addSlots(partition, repair.adopt(), stamp);
+        }
+        changes.add(marker(Change.Kind.SLOTS_CLEARED, stamp));
+        return HELD;
+    }
+
+    Outcome clear(SlotSet asked, long stamp, List<Change> changes) {
+        thaw(); // the target may have staged entries that this removes
+        SlotSet slots = asked.intersection(partition.owned());
+        if (slots.equals(partition.owned())) {
+            state.clear(info.id(), stamp, changes);
+        } else {
+            cache().validator().raise(stamp);
+            cache().detach(slots, stamp, changes);
+            changes.add(marker(Change.Kind.SLOTS_CLEARED, stamp));
+        }
+        return held(slots, stamp);
+    }
+}

@@ -1,0 +1,204 @@
+package io.concordcache.raft.core;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sharding section of a {@link CacheState}: the group's identity and its partitions. Single writer; any thread may call the public
+ * methods.
+ */
+public final class ShardLedger {
+    static final Outcome HELD = new Outcome(Outcome.Status.HELD, 0, null, 0);
+    static final Outcome FAILED = new Outcome(Outcome.Status.FAILED, 0, null, 0);
+
+    private final CacheState state;
+    private final Map<Long, PartitionData> partitions = new ConcurrentSkipListMap<>();
+    private volatile ShardIdentity identity = ShardIdentity.NONE;
+
+    ShardLedger(CacheState state) {
+        this.state = state;
+    }
+
+    public ShardIdentity identity() {
+        return identity;
+    }
+
+    public boolean hasPartitions() {
+        return !partitions.isEmpty();
+    }
+
+    /** Returns whether this is the id of a partitioned cache, whose entries only a routing client can reach. */
+    public boolean isPartitioned(long cacheId) {
+        return !Partition.isPartitionId(cacheId) && hasPartitions() && partitions.containsKey(Partition.idOf(cacheId));
+    }
+
+    /** Returns a partition; null if there is none with this id. */
+    public @Nullable Partition partition(long partitionId) {
+        PartitionData data = partitions.get(partitionId);
+        return data == null ? null : data.partition();
+    }
+
+    /** Returns the state for routers and the coordinator, with the caller's estimate of the clock. */
+    public ShardState describe(long nowMillis) {
+        List<ShardState.PartitionState> all = new ArrayList<>();
+        partitions.forEach((id, data) ->
+                all.add(new ShardState.PartitionState(data.info(), data.partition(), state.size(id), state.bytes(id))));
+        return new ShardState(identity, all, state.level(), state.count(), state.lastStamp(), nowMillis);
+    }
+
+    /**
+     * Returns the next entries of a move, in the order of slot and key; the first chunk also has the key locks. A chunk without entries is
+     * the last. The chunks are complete if the move is released afterwards.
+     *
+     * @param after the last key of the previous chunk; null for the first
+     * @param maxBytes the size at which a chunk ends
+     * @return null if the move is not frozen
+     */
+    public @Nullable SlotChunk export(long partitionId, long move, @Nullable Bytes after, int maxBytes) {
+        PartitionData data = partitions.get(partitionId);
+        return data == null ? null : data.export(move, after, maxBytes);
+    }
+
+    /** Returns whether a write of the key must fail with {@link Outcome.Status#MOVED}. */
+    boolean refusesWrite(long cacheId, Bytes key, long stamp) {
+        if (!Partition.isPartitionId(cacheId)) {
+            return false;
+        }
+        Partition partition = partition(cacheId);
+        return partition == null || !partition.acceptsWrite(key, stamp);
+    }
+
+    Collection<PartitionData> all() {
+        return partitions.values();
+    }
+
+    void restore(ShardIdentity restored) {
+        identity = restored;
+    }
+
+    /** Registers the partition of an existing cache. */
+    PartitionData add(CacheInfo info, Partition partition) {
+        PartitionData data = new PartitionData(state, info, partition);
+        partitions.put(info.id(), data);
+        return data;
+    }
+
+    @Nullable
+    PartitionData data(long partitionId) {
+        return partitions.get(partitionId);
+    }
+
+    /** Creates the home partition of a new cache, with all slots. */
+    void created(CacheInfo cache) {
+        CacheDefinition definition = cache.definition();
+        CacheInfo info = new CacheInfo(Partition.idOf(cache.id()), definition);
+        state.restore(info).validator().raise(cache.id() - 1);
+        add(info, new Partition(SlotSet.ALL, null, null, definition.maxEntries(), definition.maxBytes(), cache.id(), 0));
+    }
+
+    void destroyed(long partitionId) {
+        PartitionData data = partitions.remove(partitionId);
+        if (data != null) {
+            data.discardStaged();
+        }
+    }
+
+    Outcome setTopology(Topology next, long stamp) {
+        ShardIdentity now = identity;
+        if (now.isDataShard() || next.version() != now.topology().version() + 1) {
+            return FAILED;
+        }
+        identity = now.shardId() == Topology.HOME
+                ? new ShardIdentity(now.homeId(), Topology.HOME, now.epoch(), next, "")
+                : new ShardIdentity(stamp, Topology.HOME, 0, next, "");
+        return HELD;
+    }
+
+    Outcome beginRound(long stamp) {
+        ShardIdentity now = identity;
+        if (now.shardId() != Topology.HOME) {
+            return FAILED;
+        }
+        enter(new ShardIdentity(now.homeId(), Topology.HOME, stamp, now.topology(), now.problem()));
+        return new Outcome(Outcome.Status.HELD, 0, null, stamp);
+    }
+
+    Outcome report(String problem) {
+        ShardIdentity now = identity;
+        if (now.shardId() != Topology.HOME) {
+            return FAILED;
+        }
+        identity = new ShardIdentity(now.homeId(), Topology.HOME, now.epoch(), now.topology(), problem);
+        return HELD;
+    }
+
+    Outcome fence(ShardCommand.Fence fence) {
+        ShardIdentity now = identity;
+        boolean isSameCluster = now.homeId() == fence.homeId();
+        boolean isClaimed = isSameCluster && now.shardId() == fence.shardId();
+        if (fence.shardId() <= Topology.HOME) {
+            return FAILED;
+        }
+        if (isClaimed && now.epoch() == fence.epoch()) {
+            return HELD;
+        }
+        boolean isFree = now.shardId() == ShardIdentity.UNCLAIMED && state.count() == 0;
+        if (!(isClaimed || isFree) || (isSameCluster && fence.epoch() <= now.epoch())) {
+            return FAILED;
+        }
+        enter(new ShardIdentity(fence.homeId(), fence.shardId(), fence.epoch(), Topology.INITIAL, ""));
+        return HELD;
+    }
+
+    private void enter(ShardIdentity next) {
+        identity = next;
+        partitions.values().forEach(PartitionData::thaw);
+    }
+
+    Outcome leave(long epoch, long stamp, List<Change> changes) {
+        ShardIdentity now = identity;
+        if (!now.isDataShard()
+                || now.epoch() != epoch
+                || !all().stream().map(PartitionData::partition).allMatch(ShardLedger::isVacant)) {
+            return FAILED;
+        }
+        List.copyOf(partitions.keySet()).forEach(id -> state.destroy(id, stamp, changes));
+        identity = new ShardIdentity(now.homeId(), ShardIdentity.UNCLAIMED, epoch, Topology.INITIAL, "");
+        return HELD;
+    }
+
+    private static boolean isVacant(Partition partition) {
+        return partition.owned().isEmpty() && partition.outgoing() == null && partition.incoming() == null;
+    }
+
+    Outcome define(ShardCommand.Define define) {
+        if (!identity.isDataShard() || identity.epoch() != define.epoch()) {
+            return FAILED;
+        }
+        PartitionData known = partitions.get(define.info().id());
+        if (known == null) {
+            state.restore(define.info());
+            add(define.info(), new Partition(SlotSet.NONE, null, null, define.maxEntries(), define.maxBytes(), 0, 0));
+        } else {
+            known.setBounds(define.maxEntries(), define.maxBytes());
+        }
+        return HELD;
+    }
+
+    /** Applies a coordinator's step to a partition, unless it is from another round. */
+    Outcome step(long epoch, long partitionId, Function<PartitionData, Outcome> step) {
+        return identity.shardId() == ShardIdentity.UNCLAIMED || identity.epoch() != epoch
+                ? FAILED
+                : step(partitionId, step);
+    }
+
+    Outcome step(long partitionId, Function<PartitionData, Outcome> step) {
+        PartitionData data = partitions.get(partitionId);
+        return data == null ? Outcome.NO_CACHE : step.apply(data);
+    }
+}

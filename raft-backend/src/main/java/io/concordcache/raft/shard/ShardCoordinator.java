@@ -1,0 +1,223 @@
+package io.concordcache.raft.shard;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.SlotChunk;
+import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.log.DaemonThreads;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.shard.plan.ClusterView;
+import io.concordcache.raft.shard.plan.MoveLimits;
+import io.concordcache.raft.shard.plan.RebalanceRound;
+import io.concordcache.raft.shard.plan.ShardPort;
+import io.concordcache.raft.shard.route.RoutingStore;
+import io.concordcache.raft.shard.route.ShardConnection;
+import io.concordcache.raft.shard.route.ShardConnector;
+import io.concordcache.raft.shard.route.ShardDirectory;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Runs {@link RebalanceRound}s while a server leads the home shard and the shards differ from the topology. It keeps no state that
+ * matters, so the next leader continues after a crash. Thread-safe.
+ */
+public final class ShardCoordinator implements AutoCloseable {
+    private static final Logger LOG = Log.of(ShardCoordinator.class);
+
+    /** How often the local state is checked for a new cache or topology. */
+    private static final Duration LOCAL_INTERVAL = Duration.ofMillis(25);
+
+    /** The same, on a server that does not lead a sharded cluster. */
+    private static final Duration STANDBY_INTERVAL = Duration.ofMillis(250);
+
+    /** How often the other shards are checked, and a failed round is repeated. */
+    private static final Duration REMOTE_INTERVAL = Duration.ofSeconds(1);
+
+    /** How long a new shard stays empty, so that routers subscribe to it before it has changes. */
+    private static final Duration SUBSCRIPTION_GRACE = RoutingStore.REFRESH_INTERVAL.multipliedBy(5).dividedBy(2);
+
+    private final CacheStore home;
+    private final Supplier<@Nullable ShardState> leadingState;
+    private final ShardConnector connector;
+    private final Thread thread = DaemonThreads.newThread("concord-shard-coordinator", this::loop);
+    private volatile boolean closed;
+
+    // Confined to the thread.
+    private @Nullable ShardDirectory directory;
+    private MoveLimits limits = MoveLimits.INITIAL;
+    private List<Object> checked = List.of();
+    private long nextCheckNanos = System.nanoTime();
+    private long joiningVersion = -1;
+    private long joiningSinceNanos;
+
+    private ShardCoordinator(CacheStore home, Supplier<@Nullable ShardState> leadingState, ShardConnector connector) {
+        this.home = home;
+        this.leadingState = leadingState;
+        this.connector = connector;
+    }
+
+    /** Starts the coordinator of a server. It is idle unless the server leads a home shard with added shards. */
+    public static ShardCoordinator start(MemberStore server, MemberSettings settings) {
+        return start(server, server::leadingShardState, ShardClients.connectorOf(settings));
+    }
+
+    /** @param leadingState supplies the local state without blocking; null unless this server leads a home shard */
+    public static ShardCoordinator start(CacheStore home, Supplier<@Nullable ShardState> leadingState, ShardConnector connector) {
+        ShardCoordinator coordinator = new ShardCoordinator(home, leadingState, connector);
+        coordinator.thread.start();
+        return coordinator;
+    }
+
+    private void loop() {
+        try {
+            while (!closed) {
+                LockSupport.parkNanos(step().toNanos());
+            }
+        } finally {
+            disconnect();
+        }
+    }
+
+    /** Returns how long to wait before the next step. */
+    private Duration step() {
+        try {
+            ShardState local = leadingState.get();
+            if (local == null || (local.identity().topology().shards().size() == 1 && local.identity().topology().isSettled())) {
+                disconnect();
+                return STANDBY_INTERVAL;
+            }
+            List<Object> wanted = wanted(local);
+            if (wanted.equals(checked) && System.nanoTime() - nextCheckNanos < 0) {
+                return LOCAL_INTERVAL;
+            }
+            checked = wanted;
+            rebalance(local.identity().problem());
+            return LOCAL_INTERVAL;
+        } catch (StoreException e) {
+            LOG.debug("the shards cannot be checked now", e);
+        } catch (RuntimeException e) {
+            LOG.error("the shard coordinator failed, and retries", e);
+        }
+        return REMOTE_INTERVAL;
+    }
+
+    /** Returns what operators and applications decide: the topology, the caches and their bounds. */
+    private static List<Object> wanted(ShardState home) {
+        List<Object> wanted = new ArrayList<>(List.of(home.identity().topology()));
+        home.partitions()
+                .forEach(each -> wanted.add(List.of(each.info().id(), each.partition().maxEntries(), each.partition().maxBytes())));
+        return wanted;
+    }
+
+    private void rebalance(String reported) {
+        ShardDirectory shards = directory == null ? new ShardDirectory(home, connector) : directory;
+        directory = shards;
+        ClusterView view = ClusterView.of(shards.readAll(REMOTE_INTERVAL));
+        boolean isDone = view.topology().isSettled()
+                && view.reachable().equals(view.topology().shards())
+                && view.isBalanced()
+                && view.states().keySet().stream().allMatch(id -> view.orphans(id).isEmpty());
+        String problem = reported;
+        boolean goesOn = !isDone;
+        while (goesOn && !closed && leadingState.get() != null) {
+            var unused = shards.refreshHome();
+            long began = System.nanoTime();
+            RebalanceRound.Result result = new RebalanceRound(new Port(shards), limits, this::mayMove).run();
+            boolean moved = result.progress() == RebalanceRound.Progress.MOVED;
+            if (moved || result.progress() == RebalanceRound.Progress.MOVE_FAILED) {
+                limits = limits.after(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began), moved);
+            }
+            goesOn = moved || result.progress() == RebalanceRound.Progress.CHANGED;
+            problem = report(problem, result.problem());
+        }
+        if (isDone) {
+            var unused = report(problem, "");
+        }
+        nextCheckNanos = System.nanoTime() + REMOTE_INTERVAL.toNanos();
+    }
+
+    /** Stores a problem for operators, if it is new. Numbers in it, such as sizes and durations, change with every attempt. */
+    private String report(String before, String now) {
+        if (!now.replaceAll("[0-9]+", "").equals(before.replaceAll("[0-9]+", ""))) {
+            if (!now.isEmpty()) {
+                LOG.warn("the shards cannot be balanced now: {}", now);
+            }
+            var unused = home.execute(new Command.Sharding(new ShardCommand.Report(now)));
+        }
+        return now;
+    }
+
+    private boolean mayMove(Topology topology) {
+        if (topology.shards().stream().noneMatch(shard -> shard.state() == Topology.State.JOINING)) {
+            return true;
+        }
+        if (joiningVersion != topology.version()) {
+            joiningVersion = topology.version();
+            joiningSinceNanos = System.nanoTime();
+        }
+        return System.nanoTime() - joiningSinceNanos >= SUBSCRIPTION_GRACE.toNanos();
+    }
+
+    private record Port(ShardDirectory shards) implements ShardPort {
+        private CacheStore storeOf(Topology.Shard shard) {
+            ShardConnection connection = shards.find(shard.id());
+            if (connection == null) {
+                throw new StoreUnavailableException("it is not connected yet");
+            }
+            if (connection.storeOrNull() == null) {
+                ShardDirectory.await(connection.refresh(), System.nanoTime() + REMOTE_INTERVAL.toNanos());
+            }
+            return connection.store();
+        }
+
+        @Override
+        public Outcome execute(Topology.Shard shard, Command command) {
+            return storeOf(shard).execute(command);
+        }
+
+        @Override
+        public ShardState state(Topology.Shard shard) {
+            return storeOf(shard).shardState();
+        }
+
+        @Override
+        public @Nullable SlotChunk export(Topology.Shard shard, long partitionId, long move, @Nullable Bytes after) {
+            return storeOf(shard).exportSlots(partitionId, move, after);
+        }
+    }
+
+    private void disconnect() {
+        if (directory != null) {
+            directory.close();
+            directory = null;
+            checked = List.of();
+        }
+    }
+
+    /** Stops the coordinator. Waits up to an operation timeout for the current round, so that a graceful shutdown leaves no move behind. */
+    @Override
+    public void close() {
+        closed = true;
+        LockSupport.unpark(thread);
+        try {
+            thread.join(home.operationTimeout().toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,46 @@
+package io.concordcache.raft.shard.plan;
+
+import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.core.Topology;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Decides which shard should own each hash slot, by rendezvous hashing: adding a shard moves only that shard's share, and removing one
+ * moves only its own slots.
+ */
+public final class SlotPlacement {
+    private final long[] owners = new long[SlotSet.SLOTS];
+    private final Map<Long, SlotSet> shares = new HashMap<>();
+
+    /** Places the slots on the staying shards of a topology. */
+    public SlotPlacement(Topology topology) {
+        long[] staying = topology.shards().stream()
+                .filter(Topology.Shard::isStaying)
+                .mapToLong(Topology.Shard::id)
+                .toArray();
+        for (int slot = 0; slot < SlotSet.SLOTS; slot++) {
+            for (long shard : staying) {
+                if (weight(shard, slot) > weight(owners[slot], slot)) {
+                    owners[slot] = shard;
+                }
+            }
+        }
+        for (long shard : staying) {
+            shares.put(shard, SlotSet.where(slot -> owners[slot] == shard));
+        }
+    }
+
+    /** Returns the slots that a shard should own. */
+    public SlotSet shareOf(long shardId) {
+        return shares.getOrDefault(shardId, SlotSet.NONE);
+    }
+
+    /** Part of the protocol: coordinators of different releases would otherwise move slots back and forth. */
+    private static long weight(long shard, int slot) {
+        long mixed = (shard * SlotSet.SLOTS + slot + 1) * 0x9e3779b97f4a7c15L;
+        mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
+        mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;
+        return mixed ^ (mixed >>> 31);
+    }
+}

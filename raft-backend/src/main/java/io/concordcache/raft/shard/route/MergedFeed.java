@@ -1,0 +1,203 @@
+package io.concordcache.raft.shard.route;
+
+import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.ChangeListener;
+import io.concordcache.raft.store.StoreException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Subscribes one listener to every shard of a partitioned cache, including shards that are added later. Thread-safe. */
+final class MergedFeed implements CacheStore.Subscription {
+    /** How long changes wait for another shard's, and a new subscription for a shard; then the listener is told what it missed. */
+    private static final long WAIT_MILLIS = 1_500;
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final CompletableFuture<Void> NOTHING_HELD = CompletableFuture.completedFuture(null);
+
+    private final SlotRouter router;
+    private final ChangeListener listener;
+    private final boolean isAwaited;
+    private final boolean needsValues;
+    private final Consumer<MergedFeed> onClose;
+
+    /** An absent value is a subscription in progress. */
+    private final Map<ShardConnection, Optional<CacheStore.Subscription>> subscriptions = new ConcurrentHashMap<>();
+
+    private volatile CompletableFuture<Void> released = NOTHING_HELD;
+    private volatile boolean opened;
+    private volatile boolean closed;
+
+    // Guarded by this.
+    private final ChangeMerger merger;
+    private @Nullable Change timed;
+
+    MergedFeed(SlotRouter router, ChangeListener listener, Consumer<MergedFeed> onClose) {
+        this.router = router;
+        this.listener = listener;
+        this.isAwaited = listener.isAwaited();
+        this.needsValues = listener.needsValues();
+        this.onClose = onClose;
+        this.merger = new ChangeMerger(router.cacheId(), listener);
+    }
+
+    /**
+     * Subscribes to the home shard, and waits briefly for the others. Blocks.
+     *
+     * @throws StoreException if the home shard does not accept the subscription
+     */
+    void open() {
+        ShardDirectory directory = router.directory();
+        subscribe(directory.home());
+        var unused = directory.refreshHome();
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS);
+        followShards();
+        while (isIncomplete() && System.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
+            directory.refreshAll();
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        opened = true;
+    }
+
+    private boolean isIncomplete() {
+        return !router.isDestroyed()
+                && router.directory().connections().stream()
+                        .anyMatch(shard -> shard.failure() == null
+                                && subscriptions.getOrDefault(shard, Optional.empty()).isEmpty());
+    }
+
+    /** Subscribes to new shards, and leaves removed ones. Does not block. */
+    void followShards() {
+        List<ShardConnection> shards = router.directory().connections();
+        subscriptions.keySet().removeIf(shard -> !shards.contains(shard)); // the directory closes its store
+        for (ShardConnection shard : shards.subList(1, shards.size())) {
+            ShardState state = shard.state();
+            if (state == null || closed || shard.failure() != null) {
+                continue;
+            }
+            if (state.find(router.partitionId()) == null) {
+                unsubscribeIfLost(shard);
+            } else if (subscriptions.putIfAbsent(shard, Optional.empty()) == null) {
+                execute(() -> trySubscribe(shard));
+            }
+        }
+    }
+
+    private void unsubscribeIfLost(ShardConnection shard) {
+        Optional<CacheStore.Subscription> known = subscriptions.getOrDefault(shard, Optional.empty());
+        if (known.isPresent() && subscriptions.remove(shard, known)) {
+            execute(known.get()::close);
+        }
+    }
+
+    private void execute(Runnable task) {
+        try {
+            router.directory().executor().execute(task);
+        } catch (RejectedExecutionException e) {
+            // the store is closing
+        }
+    }
+
+    private void trySubscribe(ShardConnection shard) {
+        try {
+            subscribe(shard);
+        } catch (StoreException e) {
+            subscriptions.remove(shard); // the next refresh retries
+        }
+    }
+
+    private void subscribe(ShardConnection shard) {
+        long shardId = shard.shard().id();
+        CacheStore.Subscription subscription = shard.store().subscribe(router.partitionId(), listenerOf(shardId));
+        try {
+            ShardState state = shard.store().shardState();
+            Partition partition = state.partition(router.partitionId());
+            synchronized (this) {
+                if (opened && partition != null && partition.lastGain() != 0) {
+                    listener.missed();
+                }
+                merger.start(shardId, state.stamp());
+                watchHeld();
+            }
+        } catch (StoreException e) {
+            subscription.close();
+            throw e;
+        }
+        subscriptions.put(shard, Optional.of(subscription));
+        if (closed) {
+            subscription.close();
+        }
+    }
+
+    private ChangeListener listenerOf(long shardId) {
+        return new ChangeListener() {
+            @Override
+            public void changed(Change change) {
+                synchronized (MergedFeed.this) {
+                    merger.changed(shardId, change);
+                    watchHeld();
+                }
+            }
+
+            @Override
+            public void missed() {
+                synchronized (MergedFeed.this) {
+                    listener.missed();
+                }
+            }
+
+            @Override
+            public boolean isAwaited() {
+                return isAwaited;
+            }
+
+            @Override
+            public boolean needsValues() {
+                return needsValues;
+            }
+        };
+    }
+
+    /** Bounds the wait of held changes. Called with the lock held. */
+    private void watchHeld() {
+        Change held = merger.firstHeld();
+        if (held == null) {
+            released.complete(null);
+        } else if (!held.equals(timed)) {
+            released = released.isDone() ? new CompletableFuture<>() : released;
+            CompletableFuture.delayedExecutor(WAIT_MILLIS, TimeUnit.MILLISECONDS, this::execute)
+                    .execute(() -> giveUp(held));
+        }
+        timed = held;
+    }
+
+    private synchronized void giveUp(Change held) {
+        if (!closed && held.equals(timed)) {
+            merger.skipAwaited();
+            watchHeld();
+        }
+    }
+
+    /** Completes when the listener has received the changes that are held now, if writes wait for it. */
+    CompletableFuture<Void> delivered() {
+        return isAwaited ? released : NOTHING_HELD;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        onClose.accept(this);
+        subscriptions.values().forEach(subscription -> subscription.ifPresent(CacheStore.Subscription::close));
+        released.complete(null);
+    }
+}

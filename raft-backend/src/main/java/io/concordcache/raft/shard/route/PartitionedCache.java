@@ -1,0 +1,57 @@
+package io.concordcache.raft.shard.route;
+
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.ChangeListener;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArraySet;
+
+/** The routing state of one partitioned cache in a {@link RoutingStore}. Thread-safe. */
+final class PartitionedCache {
+    final SlotRouter router;
+    final RoutedReads reads;
+    private final RoutedWrites writes;
+    private final LoadStampHistory stamps;
+    private final Set<MergedFeed> feeds = new CopyOnWriteArraySet<>();
+
+    PartitionedCache(SlotRouter router, LoadStampHistory stamps) {
+        this.router = router;
+        this.stamps = stamps;
+        this.reads = new RoutedReads(router);
+        this.writes = new RoutedWrites(router);
+    }
+
+    /** Follows the shards' latest states. Does not block. */
+    void update() {
+        router.update();
+        feeds.forEach(MergedFeed::followShards);
+    }
+
+    /** As {@link CacheStore#submit(Command)}. */
+    CompletableFuture<List<Outcome>> submit(Command command) {
+        return writes.submit(command, stamps).thenCompose(outcomes -> {
+            CompletableFuture<List<Outcome>> done = CompletableFuture.completedFuture(outcomes);
+            for (MergedFeed feed : feeds) {
+                CompletableFuture<Void> delivered = feed.delivered();
+                done = delivered.isDone() ? done : done.thenCombine(delivered, (same, none) -> same);
+            }
+            return done;
+        });
+    }
+
+    /** As {@link CacheStore#subscribe}. */
+    CacheStore.Subscription subscribe(ChangeListener listener) {
+        MergedFeed feed = new MergedFeed(router, listener, feeds::remove);
+        feeds.add(feed);
+        try {
+            feed.open();
+        } catch (RuntimeException e) {
+            feed.close();
+            throw e;
+        }
+        return feed;
+    }
+}

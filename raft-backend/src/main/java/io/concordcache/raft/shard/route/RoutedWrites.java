@@ -1,0 +1,254 @@
+package io.concordcache.raft.shard.route;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.log.Causes;
+import io.concordcache.raft.store.OutcomeUnknownException;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the commands for one partitioned cache to the owners of their keys. A write is sent again only after a shard has answered that it
+ * did not apply it, so it is applied at most once. Thread-safe; does not block.
+ */
+final class RoutedWrites {
+    private static final Outcome NO_CACHE = new Outcome(Outcome.Status.NO_CACHE, 0, null, 0);
+    private static final Outcome DONE = new Outcome(Outcome.Status.HELD, 0, null, 0);
+
+    private final SlotRouter router;
+    private final long partitionId;
+
+    RoutedWrites(SlotRouter router) {
+        this.router = router;
+        this.partitionId = router.partitionId();
+    }
+
+    /** Returns the cache that a routable command addresses; 0 for all other commands. */
+    static long cacheOf(Command command) {
+        if (command instanceof Command.Write write) {
+            return write.cacheId();
+        } else if (command instanceof Command.Batch batch) {
+            return batch.cacheId();
+        } else if (command instanceof Command.LockKey lock) {
+            return lock.cacheId();
+        } else if (command instanceof Command.UnlockKey unlock) {
+            return unlock.cacheId();
+        } else if (command instanceof Command.Clear clear) {
+            return clear.cacheId();
+        }
+        return command instanceof Command.FenceLoads fence ? fence.cacheId() : 0;
+    }
+
+    /** @param stamps translates the load timestamps in conditions */
+    CompletableFuture<List<Outcome>> submit(Command command, LoadStampHistory stamps) {
+        SlotRouter.Retry retry = router.retry();
+        if (command instanceof Command.Write write) {
+            return single(write.key(), shard -> translate(write, shard, stamps), retry);
+        } else if (command instanceof Command.LockKey lock) {
+            return single(lock.key(), shard -> new Command.LockKey(partitionId, lock.key(), lock.ttlMillis()), retry);
+        } else if (command instanceof Command.UnlockKey unlock) {
+            return single(unlock.key(), shard -> new Command.UnlockKey(partitionId, unlock.key(), unlock.lock()), retry);
+        } else if (command instanceof Command.Batch batch) {
+            return new SplitBatch(batch.writes(), stamps, retry).send();
+        } else if (command instanceof Command.FenceLoads fence) {
+            Set<Integer> slots = fence.keys().stream().map(SlotSet::slotOf).collect(Collectors.toSet());
+            return cover(slots.isEmpty() ? SlotSet.ALL : SlotSet.where(slots::contains), share -> fence(fence, share), false, retry);
+        }
+        return cover(SlotSet.ALL, share -> new Command.Sharding(new ShardCommand.ClearSlots(partitionId, share)), false, retry);
+    }
+
+    private Command fence(Command.FenceLoads fence, SlotSet share) {
+        return new Command.FenceLoads(partitionId, fence.keys().stream().filter(share::containsKey).toList());
+    }
+
+    private Command.Write translate(Command.Write write, ShardConnection shard, LoadStampHistory stamps) {
+        Condition when = write.when();
+        if (when instanceof Condition.AbsentSince since) {
+            when = new Condition.AbsentSince(stamps.resolve(since.stamp(), shard));
+        } else if (when instanceof Condition.UnwrittenSince since) {
+            when = new Condition.UnwrittenSince(stamps.resolve(since.stamp(), shard));
+        }
+        return new Command.Write(partitionId, write.key(), when, write.then(), write.returning(), write.lock());
+    }
+
+    private static boolean isMisrouted(Outcome outcome) {
+        return outcome.status() == Outcome.Status.MOVED || outcome.status() == Outcome.Status.NO_CACHE;
+    }
+
+    /** The response of one shard; it has neither outcomes nor a failure if the shard does not have the partition. */
+    private record Reply(List<Outcome> outcomes, @Nullable StoreException failure) {
+        @Nullable
+        Outcome applied(int index) {
+            return outcomes.isEmpty() || isMisrouted(outcomes.get(index)) ? null : outcomes.get(index);
+        }
+    }
+
+    private CompletableFuture<Reply> send(ShardConnection shard, Command command) {
+        return shard.store().submit(command).handle((outcomes, failure) -> {
+            if (failure == null) {
+                return new Reply(outcomes, null);
+            }
+            Throwable cause = Causes.of(failure);
+            return new Reply(List.of(), SlotRouter.isMisrouted(cause) ? null : SlotRouter.named(shard, cause));
+        });
+    }
+
+    private CompletableFuture<List<Outcome>> single(Bytes key, Function<ShardConnection, Command> command, SlotRouter.Retry retry) {
+        ShardConnection owner = router.ownerOf(key);
+        if (owner == null) {
+            return later(retry, false, 1, () -> single(key, command, retry));
+        }
+        return send(owner, command.apply(owner)).thenCompose(reply -> {
+            if (reply.failure != null) {
+                return CompletableFuture.failedFuture(reply.failure);
+            }
+            return reply.applied(0) != null
+                    ? CompletableFuture.completedFuture(reply.outcomes)
+                    : later(retry, true, 1, () -> single(key, command, retry));
+        });
+    }
+
+    private CompletableFuture<List<Outcome>> later(
+            SlotRouter.Retry retry, boolean hasOwner, int outcomes, Supplier<CompletableFuture<List<Outcome>>> again) {
+        if (router.isDestroyed()) {
+            return CompletableFuture.completedFuture(Collections.nCopies(outcomes, NO_CACHE));
+        }
+        try {
+            Executor delayed = CompletableFuture.delayedExecutor(retry.next(hasOwner), TimeUnit.NANOSECONDS, Runnable::run);
+            return CompletableFuture.runAsync(() -> {}, delayed)
+                    .thenComposeAsync(waited -> again.get(), router.directory().executor());
+        } catch (StoreException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Sends each slot to one shard at a time, until all have been confirmed in a {@code beforeValue}. */
+    private CompletableFuture<List<Outcome>> cover(
+            SlotSet slots, Function<SlotSet, Command> command, boolean hasApplied, SlotRouter.Retry retry) {
+        Map<SlotSet, CompletableFuture<Reply>> replies = new LinkedHashMap<>();
+        router.split(slots).forEach((shard, share) -> replies.put(share, send(shard, command.apply(share))));
+        return allOf(replies.values()).thenCompose(done -> {
+            SlotSet left = slots;
+            StoreException failure = null;
+            for (Map.Entry<SlotSet, CompletableFuture<Reply>> each : replies.entrySet()) {
+                Reply reply = each.getValue().join();
+                Outcome outcome = reply.applied(0);
+                failure = graver(failure, reply.failure);
+                left = outcome == null ? left : left.minus(each.getKey().intersection(SlotSet.of(outcome.beforeValue())));
+            }
+            SlotSet rest = left;
+            boolean isPartial = hasApplied || !rest.equals(slots);
+            if (failure != null) {
+                return CompletableFuture.failedFuture(isPartial ? partial(failure) : failure);
+            }
+            if (rest.isEmpty()) {
+                return CompletableFuture.completedFuture(List.of(DONE));
+            }
+            boolean hasOwner = router.split(rest).values().stream().mapToInt(SlotSet::size).sum() == rest.size();
+            return partialIf(isPartial, later(retry, hasOwner, 1, () -> cover(rest, command, isPartial, retry)));
+        });
+    }
+
+    private static CompletableFuture<Void> allOf(Collection<CompletableFuture<Reply>> replies) {
+        return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Prefers an unknown outcome, because the other failures promise that nothing was applied. */
+    private static @Nullable StoreException graver(@Nullable StoreException one, @Nullable StoreException other) {
+        return one == null || other instanceof OutcomeUnknownException ? other : one;
+    }
+
+    /** Converts the failure of a call that other shards have applied. A rejection keeps its reason, since a retry would not help. */
+    private static StoreException partial(StoreException failure) {
+        String note = "; other shards have applied their part of the call";
+        String message = String.valueOf(failure.getMessage());
+        if (message.endsWith(note)) {
+            return failure;
+        }
+        return failure instanceof RequestRejectedException rejected
+                ? new RequestRejectedException(rejected.reason(), message + note)
+                : new OutcomeUnknownException(message + note, failure);
+    }
+
+    private static CompletableFuture<List<Outcome>> partialIf(boolean isPartial, CompletableFuture<List<Outcome>> rest) {
+        return rest.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                isPartial && Causes.of(failure) instanceof StoreException known ? partial(known) : Causes.of(failure)));
+    }
+
+    /** A batch that goes to its shards in parallel. One attempt runs at a time. */
+    private final class SplitBatch {
+        private final List<Command.Write> writes;
+        private final LoadStampHistory stamps;
+        private final SlotRouter.Retry retry;
+        private final @Nullable Outcome[] outcomes;
+
+        SplitBatch(List<Command.Write> writes, LoadStampHistory stamps, SlotRouter.Retry retry) {
+            this.writes = writes;
+            this.stamps = stamps;
+            this.retry = retry;
+            this.outcomes = new Outcome[writes.size()];
+        }
+
+        CompletableFuture<List<Outcome>> send() {
+            Map<ShardConnection, List<Integer>> groups = new LinkedHashMap<>();
+            boolean hasOwner = true;
+            for (int i = 0; i < outcomes.length; i++) {
+                ShardConnection owner = router.ownerOf(writes.get(i).key());
+                if (outcomes[i] == null && owner != null) {
+                    groups.computeIfAbsent(owner, shard -> new ArrayList<>()).add(i);
+                }
+                hasOwner &= outcomes[i] != null || owner != null;
+            }
+            Map<ShardConnection, CompletableFuture<Reply>> replies = new LinkedHashMap<>();
+            groups.forEach((shard, indexes) -> {
+                List<Command.Write> share = indexes.stream().map(i -> translate(writes.get(i), shard, stamps)).toList();
+                replies.put(shard, RoutedWrites.this.send(shard, new Command.Batch(partitionId, share)));
+            });
+            boolean hadOwner = hasOwner;
+            return allOf(replies.values()).thenCompose(done -> collect(groups, replies, hadOwner));
+        }
+
+        private CompletableFuture<List<Outcome>> collect(
+                Map<ShardConnection, List<Integer>> groups, Map<ShardConnection, CompletableFuture<Reply>> replies, boolean hasOwner) {
+            StoreException failure = null;
+            for (Map.Entry<ShardConnection, List<Integer>> group : groups.entrySet()) {
+                Reply reply = Objects.requireNonNull(replies.get(group.getKey())).join();
+                failure = graver(failure, reply.failure);
+                for (int i = 0; i < group.getValue().size(); i++) {
+                    outcomes[group.getValue().get(i)] = reply.applied(i);
+                }
+            }
+            List<Outcome> known = new ArrayList<>(outcomes.length);
+            for (Outcome outcome : outcomes) {
+                if (outcome != null) {
+                    known.add(outcome);
+                }
+            }
+            if (failure != null) {
+                return CompletableFuture.failedFuture(known.isEmpty() ? failure : partial(failure));
+            }
+            return known.size() == outcomes.length
+                    ? CompletableFuture.completedFuture(known)
+                    : partialIf(!known.isEmpty(), later(retry, hasOwner, outcomes.length, this::send));
+        }
+    }
+}

@@ -1,0 +1,419 @@
+package io.concordcache.raft.shard.route;
+
+import io.concordcache.raft.core.Amendment;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.shard.plan.ClusterView;
+import io.concordcache.raft.store.Answers;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.CacheUse;
+import io.concordcache.raft.store.ChangeListener;
+import io.concordcache.raft.store.ClusterAdmin;
+import io.concordcache.raft.store.EngineMetric;
+import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.store.NearBounds;
+import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreMetrics;
+import io.concordcache.raft.store.StoreObserver;
+import io.concordcache.raft.store.Succession;
+import io.concordcache.raft.store.Tracing;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store that sends the calls on partitioned caches to the shards that own their keys, and everything else to the home shard. It opens no
+ * connection and starts no thread until it meets a partitioned cache. Thread-safe.
+ */
+public final class RoutingStore implements CacheStore {
+    /** How often the topology and the slot owners are refreshed. The coordinator waits longer before it fills a new shard. */
+    public static final Duration REFRESH_INTERVAL = Duration.ofSeconds(1);
+
+    /** How long the creation of a cache waits for its empty slots to be spread, so that the first writes need not be moved. */
+    private static final Duration SPREAD_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final CacheStore home;
+    private final ShardConnector connector;
+    private final ShardDirectory directory;
+    private final LoadStampHistory stamps;
+    private final Map<Long, PartitionedCache> partitioned = new ConcurrentHashMap<>();
+    private final AtomicBoolean polling = new AtomicBoolean();
+    private volatile boolean closed;
+
+    /** @param home is closed with this store */
+    public RoutingStore(CacheStore home, ShardConnector connector) {
+        this.home = home;
+        this.connector = connector;
+        directory = new ShardDirectory(home, connector);
+        stamps = new LoadStampHistory(directory);
+        Collection<PartitionedCache> caches = partitioned.values();
+        var unused = directory.onRefresh(() -> {
+            caches.forEach(PartitionedCache::update);
+            caches.removeIf(cache -> cache.router.isDestroyed());
+        });
+    }
+
+    /** Returns the store of the home shard. */
+    public CacheStore home() {
+        return home;
+    }
+
+    /** Returns the connections to the shards. */
+    public ShardDirectory directory() {
+        return directory;
+    }
+
+    public ShardConnector connector() {
+        return connector;
+    }
+
+    private @Nullable PartitionedCache find(long cacheId) {
+        return partitioned.isEmpty() ? null : partitioned.get(cacheId);
+    }
+
+    /** Starts routing a cache, unless it is an ordinary one. A release without shards may have stored the attribute without meaning. */
+    private void discover(CacheInfo info) {
+        if (!info.definition().isPartitioned() || partitioned.containsKey(info.id())) {
+            return;
+        }
+        try {
+            if (directory.refreshHome().find(Partition.idOf(info.id())) == null) {
+                return;
+            }
+        } catch (RequestRejectedException e) {
+            if (e.reason() == Reason.NOT_UNDERSTOOD) {
+                return;
+            }
+            throw e;
+        }
+        PartitionedCache cache = new PartitionedCache(new SlotRouter(directory, info.id(), info.definition().name()), stamps);
+        Objects.requireNonNullElse(partitioned.putIfAbsent(info.id(), cache), cache).update();
+        directory.refreshAll();
+        if (polling.compareAndSet(false, true)) {
+            directory.executor().execute(this::poll);
+        }
+    }
+
+    private void poll() {
+        while (!closed) {
+            LockSupport.parkNanos(REFRESH_INTERVAL.toNanos());
+            if (!partitioned.isEmpty()) {
+                var unused = stamps.issue(); // a sample for backdated loads
+                directory.refreshAll();
+            }
+        }
+    }
+
+    @Override
+    public CompletableFuture<List<Outcome>> submit(Command command) {
+        PartitionedCache cache = partitioned.isEmpty() ? null : partitioned.get(RoutedWrites.cacheOf(command));
+        return cache == null ? home.submit(command) : cache.submit(command);
+    }
+
+    /** A chain is not pipelined in a partitioned cache, because its writes may go to different shards. */
+    @Override
+    public CompletableFuture<List<Outcome>> submit(Command.Write write, Succession succession) {
+        PartitionedCache cache = find(write.cacheId());
+        return cache == null ? home.submit(write, succession) : succession.inTurn(write, this::submit);
+    }
+
+    @Override
+    public Outcome execute(Command command) {
+        if (command instanceof Command.CreateCache create) {
+            return create(create);
+        }
+        if (command instanceof Command.DestroyCache destroy && find(destroy.cacheId()) != null) {
+            return destroy(destroy);
+        }
+        PartitionedCache cache = partitioned.isEmpty() ? null : partitioned.get(RoutedWrites.cacheOf(command));
+        return cache == null ? home.execute(command) : Answers.await(cache.submit(command), operationTimeout()).get(0);
+    }
+
+    private Outcome create(Command.CreateCache create) {
+        CacheDefinition definition = create.definition();
+        boolean isPartitioned = definition.isPartitioned() && Amendment.of(definition) == null;
+        if (isPartitioned) {
+            requireShardSupport(definition.name());
+        }
+        Outcome outcome = home.execute(create);
+        if (isPartitioned) {
+            discover(new CacheInfo(outcome.afterVersion(), definition));
+            if (outcome.held()) {
+                awaitSpread(Partition.idOf(outcome.afterVersion()));
+            }
+        }
+        return outcome;
+    }
+
+    private void requireShardSupport(String cache) {
+        try {
+            var unused = home.shardState();
+        } catch (RequestRejectedException e) {
+            throw e.reason() != Reason.NOT_UNDERSTOOD
+                    ? e
+                    : new RequestRejectedException(
+                            Reason.PARTITIONED,
+                            "the cache '" + cache + "' was not created: partitioned caches need servers of release"
+                                    + " 0.3.0 or newer; upgrade them, and run: concord upgrade finalize");
+        }
+    }
+
+    private void awaitSpread(long partitionId) {
+        long deadline = System.nanoTime() + SPREAD_TIMEOUT.toNanos();
+        try {
+            while (System.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
+                ClusterView view = ClusterView.of(directory.readAll(Duration.ofNanos(deadline - System.nanoTime())));
+                if (view.states().size() < directory.connections().size()
+                        || view.caches().stream().allMatch(cache -> cache.info().id() != partitionId || view.isBalanced(cache))) {
+                    return;
+                }
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+        } catch (StoreException e) {
+            // the cache exists, and is spread in the background
+        }
+    }
+
+    /** The coordinator deletes the partitions of shards that do not respond now. */
+    private Outcome destroy(Command.DestroyCache destroy) {
+        Outcome outcome = home.execute(destroy);
+        ShardDirectory.await(directory.home().refresh(), System.nanoTime() + operationTimeout().toNanos());
+        partitioned.remove(destroy.cacheId());
+        Command partition = new Command.DestroyCache(Partition.idOf(destroy.cacheId()));
+        List<CompletableFuture<List<Outcome>>> sent = new ArrayList<>();
+        for (ShardConnection shard : directory.connections()) {
+            CacheStore store = shard.storeOrNull();
+            if (store != null && shard.shard().id() != Topology.HOME) {
+                sent.add(store.submit(partition).exceptionally(failure -> List.of()));
+            }
+        }
+        sent.forEach(each -> each.completeOnTimeout(List.of(), operationTimeout().toNanos(), TimeUnit.NANOSECONDS).join());
+        return outcome;
+    }
+
+    @Override
+    public List<Outcome> executeAll(Command.Batch batch) {
+        PartitionedCache cache = find(batch.cacheId());
+        return cache == null ? home.executeAll(batch) : Answers.await(cache.submit(batch), operationTimeout());
+    }
+
+    @Override
+    public @Nullable Entry get(long cacheId, Bytes key, ReadLevel level) {
+        PartitionedCache cache = find(cacheId);
+        return cache == null
+                ? home.get(cacheId, key, level)
+                : cache.reads.get(key, shard -> shard.store().get(Partition.idOf(cacheId), key, level));
+    }
+
+    @Override
+    public EntryReader reader(long cacheId, @Nullable NearBounds near) {
+        PartitionedCache cache = find(cacheId);
+        return cache == null ? home.reader(cacheId, near) : new RoutedReader(cache.router, cache.reads, near);
+    }
+
+    @Override
+    public List<@Nullable Entry> getAll(long cacheId, List<Bytes> keys, ReadLevel level) {
+        PartitionedCache cache = find(cacheId);
+        return cache == null ? home.getAll(cacheId, keys, level) : cache.reads.getAll(keys, level);
+    }
+
+    @Override
+    public Iterator<Bytes> keys(long cacheId, ReadLevel level) {
+        PartitionedCache cache = find(cacheId);
+        return cache == null ? home.keys(cacheId, level) : cache.reads.keys();
+    }
+
+    @Override
+    public long size(long cacheId) {
+        PartitionedCache cache = find(cacheId);
+        return cache == null ? home.size(cacheId) : cache.reads.size();
+    }
+
+    @Override
+    public Subscription subscribe(long cacheId, ChangeListener listener) {
+        PartitionedCache cache = find(cacheId);
+        return cache == null ? home.subscribe(cacheId, listener) : cache.subscribe(listener);
+    }
+
+    @Override
+    public long loadStamp(long cacheId, long lockToken) {
+        return find(cacheId) == null ? home.loadStamp(cacheId, lockToken) : stamps.issue();
+    }
+
+    @Override
+    public LongUnaryOperator loadStamps() {
+        long ordinary = home.loadStamp();
+        long issued = partitioned.isEmpty() ? ordinary : stamps.issue(); // every later one is above the home shard's timestamp
+        return cacheId -> find(cacheId) == null ? ordinary : issued;
+    }
+
+    @Override
+    public @Nullable CacheInfo cache(String name) {
+        return discovered(home.cache(name));
+    }
+
+    @Override
+    public @Nullable CacheInfo cache(String name, ReadLevel level) {
+        return discovered(home.cache(name, level));
+    }
+
+    private @Nullable CacheInfo discovered(@Nullable CacheInfo info) {
+        if (info != null) {
+            discover(info);
+        }
+        return info;
+    }
+
+    @Override
+    public List<CacheInfo> caches() {
+        List<CacheInfo> all = home.caches();
+        all.forEach(this::discover);
+        return all;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        home.close();
+        directory.close();
+    }
+
+    // Plain delegation to the home shard
+
+    @Override
+    public void checkLinearizableRead(Duration timeout) {
+        home.checkLinearizableRead(timeout);
+    }
+
+    @Override
+    public CacheDefinition serverDefinition(String name) {
+        return home.serverDefinition(name);
+    }
+
+    @Override
+    public @Nullable String outage() {
+        return home.outage();
+    }
+
+    @Override
+    public @Nullable String fatalError() {
+        return home.fatalError();
+    }
+
+    @Override
+    public Subscription onOutageChange(Runnable listener) {
+        return home.onOutageChange(listener);
+    }
+
+    @Override
+    public void beganAnew() {
+        home.beganAnew();
+    }
+
+    @Override
+    public boolean canLoseCaches() {
+        return home.canLoseCaches();
+    }
+
+    @Override
+    public long nowMillis() {
+        return home.nowMillis();
+    }
+
+    @Override
+    public long lastStamp() {
+        return home.lastStamp();
+    }
+
+    @Override
+    public long loadStamp() {
+        return home.loadStamp();
+    }
+
+    @Override
+    public ShardState shardState() {
+        return home.shardState();
+    }
+
+    @Override
+    public void copyTo(OutputStream out) throws IOException {
+        home.copyTo(out);
+    }
+
+    @Override
+    public ClusterAdmin admin() {
+        return home.admin();
+    }
+
+    @Override
+    public StoreMetrics metrics() {
+        return home.metrics();
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return home.memory();
+    }
+
+    @Override
+    public List<EngineMetric> engineMetrics() {
+        return home.engineMetrics();
+    }
+
+    @Override
+    public Subscription observe(StoreObserver observer) {
+        return home.observe(observer);
+    }
+
+    @Override
+    public Subscription countUse(String cache, Supplier<CacheUse> counts) {
+        return home.countUse(cache, counts);
+    }
+
+    @Override
+    public void used(String cache, StoreObserver.Use use, long nanos) {
+        home.used(cache, use, nanos);
+    }
+
+    @Override
+    public void trace(@Nullable Tracing tracing) {
+        home.trace(tracing);
+    }
+
+    @Override
+    public @Nullable Tracing tracing() {
+        return home.tracing();
+    }
+
+    @Override
+    public Duration operationTimeout() {
+        return home.operationTimeout();
+    }
+}

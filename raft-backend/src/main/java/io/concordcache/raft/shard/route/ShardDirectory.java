@@ -1,0 +1,192 @@
+package io.concordcache.raft.shard.route;
+
+import io.concordcache.raft.core.ShardIdentity;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.log.DaemonThreads;
+import io.concordcache.raft.store.Answers;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/** The connections to all shards, kept in step with the home shard's topology. Starts no thread until it is refreshed. Thread-safe. */
+public final class ShardDirectory implements AutoCloseable {
+    private final ShardConnector connector;
+    private final ExecutorService executor = Executors.newCachedThreadPool(DaemonThreads.named("concord-shards"));
+    private final ShardConnection home;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private volatile List<ShardConnection> connections;
+
+    // Guarded by this.
+    private long homeId;
+    private boolean closed;
+
+    /** @param homeStore is not closed with the directory */
+    public ShardDirectory(CacheStore homeStore, ShardConnector connector) {
+        this.connector = connector;
+        home = new ShardConnection(Topology.INITIAL.shards().get(0), connector, executor, this::homeRefreshed);
+        home.adopt(homeStore);
+        connections = List.of(home);
+    }
+
+    public ShardConnection home() {
+        return home;
+    }
+
+    /** Returns the connections to the shards of the last known topology, except lost ones; the home shard's first. */
+    public List<ShardConnection> connections() {
+        return connections;
+    }
+
+    Executor executor() {
+        return executor;
+    }
+
+    /** Registers a listener that runs after each refresh of any shard, and must not block. */
+    CacheStore.Subscription onRefresh(Runnable listener) {
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
+    private void notifyListeners() {
+        listeners.forEach(Runnable::run);
+    }
+
+    private void homeRefreshed() {
+        ShardState state = home.state();
+        if (state != null) {
+            follow(state.identity());
+        }
+        notifyListeners();
+    }
+
+    private void follow(ShardIdentity identity) {
+        List<ShardConnection> gone;
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            gone = new ArrayList<>(connections.subList(1, connections.size()));
+            List<ShardConnection> next = new ArrayList<>(List.of(home));
+            for (Topology.Shard shard : identity.topology().shards()) {
+                if (shard.id() == Topology.HOME || shard.state() == Topology.State.LOST) {
+                    continue;
+                }
+                ShardConnection connection = identity.homeId() == homeId ? find(shard.id()) : null;
+                if (connection == null) {
+                    connection = new ShardConnection(shard, connector, executor, this::notifyListeners);
+                    var unused = connection.refresh();
+                }
+                connection.update(shard);
+                gone.remove(connection);
+                next.add(connection);
+            }
+            homeId = identity.homeId();
+            connections = List.copyOf(next);
+        }
+        gone.forEach(this::closeWhenIdle);
+    }
+
+    /** Closing fails the calls in flight with an unknown outcome, so they get time to learn that their slots have moved. */
+    private void closeWhenIdle(ShardConnection connection) {
+        Runnable closeLater = () -> {
+            LockSupport.parkNanos(home.store().operationTimeout().toNanos()); // ends early when the directory is closed
+            connection.close();
+        };
+        try {
+            executor.execute(closeLater);
+        } catch (RejectedExecutionException e) {
+            connection.close();
+        }
+    }
+
+    /** Returns the connection to a shard; null if the last known topology has none. */
+    public @Nullable ShardConnection find(long shardId) {
+        for (ShardConnection connection : connections) {
+            if (connection.shard().id() == shardId) {
+                return connection;
+            }
+        }
+        return null;
+    }
+
+    /** Refreshes all known shards, and those that the home shard names next, without waiting. */
+    void refreshAll() {
+        for (ShardConnection connection : connections) {
+            var unused = connection.refresh();
+        }
+    }
+
+    /**
+     * Reads the home shard's state, and follows its topology. Blocks.
+     *
+     * @throws StoreException if the home shard does not respond
+     */
+    public ShardState refreshHome() {
+        ShardState state = await(home.refresh(), System.nanoTime() + 2 * home.store().operationTimeout().toNanos());
+        if (state == null) {
+            StoreException failure = home.failure();
+            throw failure != null
+                    ? Answers.rethrown(failure)
+                    : new StoreUnavailableException("not read: the home shard does not respond");
+        }
+        return state;
+    }
+
+    /**
+     * Returns the current states of the home shard, and of the others that respond within the timeout, by shard id. Blocks.
+     *
+     * @throws StoreException if the home shard does not respond
+     */
+    public Map<Long, ShardState> readAll(Duration timeout) {
+        ShardState ofHome = refreshHome();
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Map<Long, CompletableFuture<@Nullable ShardState>> pending = new TreeMap<>();
+        connections.stream().skip(1).forEach(each -> pending.put(each.shard().id(), each.refresh()));
+        Map<Long, ShardState> states = new TreeMap<>(Map.of(Topology.HOME, ofHome));
+        pending.forEach((id, future) -> {
+            ShardState state = await(future, deadline);
+            if (state != null) {
+                states.put(id, state);
+            }
+        });
+        return states;
+    }
+
+    /** Returns null after a timeout or an interrupt, whose flag stays set. */
+    public static @Nullable ShardState await(CompletableFuture<@Nullable ShardState> state, long deadlineNanos) {
+        try {
+            return state.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            return null;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+        }
+        executor.shutdownNow();
+        connections.stream().skip(1).forEach(ShardConnection::close);
+    }
+}

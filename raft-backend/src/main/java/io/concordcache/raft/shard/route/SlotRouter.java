@@ -1,0 +1,186 @@
+package io.concordcache.raft.shard.route;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.store.OutcomeUnknownException;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which shard last reported owning each hash slot of one cache. These are hints: a shard checks ownership itself, and a call that it
+ * refuses is routed again. Thread-safe.
+ */
+final class SlotRouter {
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    /** A slot without a known owner may be between two healthy shards for this long, although another shard is down. */
+    private static final long MOVE_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private record Claim(ShardConnection shard, SlotSet slots, long gained) {}
+
+    private final ShardDirectory directory;
+    private final long cacheId;
+    private final String name;
+    private final Duration timeout;
+    private volatile @Nullable ShardConnection[] owners = new ShardConnection[SlotSet.SLOTS];
+    private volatile List<Claim> claims = List.of();
+    private volatile boolean destroyed;
+
+    /** The directory must have seen the cache on the home shard. */
+    SlotRouter(ShardDirectory directory, long cacheId, String name) {
+        this.directory = directory;
+        this.cacheId = cacheId;
+        this.name = name;
+        this.timeout = directory.home().store().operationTimeout();
+    }
+
+    long cacheId() {
+        return cacheId;
+    }
+
+    long partitionId() {
+        return Partition.idOf(cacheId);
+    }
+
+    ShardDirectory directory() {
+        return directory;
+    }
+
+    Duration timeout() {
+        return timeout;
+    }
+
+    boolean isDestroyed() {
+        return destroyed;
+    }
+
+    /** Rebuilds the hints from the shards' last states. If two claim a slot, the one that gained slots later owns it. */
+    synchronized void update() {
+        ShardState home = directory.home().state();
+        destroyed |= home != null && home.find(partitionId()) == null;
+        List<Claim> now = new ArrayList<>();
+        for (ShardConnection connection : directory.connections()) {
+            ShardState state = connection.state();
+            Partition partition = state == null || destroyed ? null : state.partition(partitionId());
+            if (partition != null) {
+                now.add(new Claim(connection, partition.owned(), partition.lastGain()));
+            }
+        }
+        now.sort(Comparator.comparingLong(Claim::gained));
+        if (!now.equals(claims)) {
+            @Nullable ShardConnection[] table = new ShardConnection[SlotSet.SLOTS];
+            for (Claim claim : now) {
+                for (int slot : claim.slots.toArray()) {
+                    table[slot] = claim.shard;
+                }
+            }
+            owners = table;
+            claims = now;
+        }
+    }
+
+    /** Returns the presumed owner of a key; null if none is known. */
+    @Nullable
+    ShardConnection ownerOf(Bytes key) {
+        return owners[SlotSet.slotOf(key)];
+    }
+
+    /** Splits slots by their presumed owners; those without one are left out. */
+    Map<ShardConnection, SlotSet> split(SlotSet slots) {
+        Map<ShardConnection, SlotSet> shares = new LinkedHashMap<>();
+        List<Claim> known = claims;
+        SlotSet left = slots;
+        for (int i = known.size() - 1; i >= 0; i--) {
+            SlotSet share = left.intersection(known.get(i).slots);
+            if (!share.isEmpty()) {
+                shares.put(known.get(i).shard, share);
+                left = left.minus(share);
+            }
+        }
+        return shares;
+    }
+
+    /** Returns whether a failure means only that the shard does not have the slot, so that the call is routed again. */
+    static boolean isMisrouted(Throwable failure) {
+        return failure instanceof RequestRejectedException rejected
+                && (rejected.reason() == Reason.NOT_OWNER || rejected.reason() == Reason.NO_SUCH_CACHE);
+    }
+
+    /** Adds the shard's name to a failure, and keeps its type. */
+    static StoreException named(ShardConnection shard, Throwable failure) {
+        String message = "shard '" + shard.shard().name() + "': " + failure.getMessage();
+        if (failure instanceof RequestRejectedException rejected) {
+            return new RequestRejectedException(rejected.reason(), message);
+        }
+        return failure instanceof StoreUnavailableException
+                ? new StoreUnavailableException(message, failure)
+                : new OutcomeUnknownException(message, failure);
+    }
+
+    /** The retries of one call while slots move. Used by one thread at a time. */
+    final class Retry {
+        private final long began;
+        private long pause = FIRST_PAUSE_NANOS;
+
+        Retry(long beganNanos) {
+            began = beganNanos;
+        }
+
+        /**
+         * Refreshes the hints in the background, and returns the time to wait, in nanoseconds.
+         *
+         * @param hasOwner whether all keys of the call have a presumed owner
+         * @throws StoreException if the cache is destroyed, or the call must give up
+         */
+        long next(boolean hasOwner) {
+            if (destroyed) {
+                throw RequestRejectedException.noSuchCache(cacheId);
+            }
+            long elapsed = System.nanoTime() - began;
+            for (ShardConnection shard : directory.connections()) {
+                StoreException failure = shard.failure();
+                if (failure instanceof RequestRejectedException rejected && rejected.reason() == Reason.STORE_CLOSED) {
+                    throw failure;
+                }
+                if (!hasOwner && failure != null && elapsed > MOVE_GRACE_NANOS) {
+                    throw named(shard, failure);
+                }
+            }
+            if (elapsed >= timeout.toNanos()) {
+                throw new StoreUnavailableException("not applied within " + timeout.toMillis() + " ms: no shard serves a"
+                        + " hash slot of the cache '" + name + "', because it is moving or its shard lost data; see:"
+                        + " concord shards list");
+            }
+            directory.refreshAll();
+            long wait = pause;
+            pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
+            return wait;
+        }
+
+        /** As {@link #next}, and waits. */
+        void pause(boolean hasOwner) {
+            LockSupport.parkNanos(next(hasOwner));
+            if (Thread.currentThread().isInterrupted()) {
+                throw new StoreUnavailableException("not applied: interrupted");
+            }
+        }
+    }
+
+    Retry retry() {
+        return new Retry(System.nanoTime());
+    }
+}
