@@ -6,6 +6,7 @@ import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.admin.FatalErrorWatchdog;
 import io.concordcache.raft.member.admin.FeatureLevelReconciler;
+import io.concordcache.raft.member.admin.GracefulShutdown;
 import io.concordcache.raft.member.admin.MembershipMonitor;
 import io.concordcache.raft.member.identity.IncarnationFiles;
 import io.concordcache.raft.member.memory.PeerDataLimits;
@@ -36,14 +37,11 @@ import org.slf4j.Logger;
 /** Starts one incarnation of a member, schedules its periodic tasks, and shuts it down. */
 final class MemberLifecycle {
     private static final Logger LOG = Log.of(MemberLifecycle.class);
-    /** Longer than the wait for the log to close, since the next store in this directory needs it closed. */
+    /** How long a caller waits for the shutdown, which then continues in the background. */
     private static final long CLOSE_TIMEOUT_MILLIS = 45_000;
 
     /** How long a graceful shutdown waits for a snapshot that is being written. */
     private static final long SNAPSHOT_GRACE_SECONDS = 5;
-
-    /** How long to wait for a cancelled snapshot, which may be in an fsync of gigabytes. */
-    private static final long SNAPSHOT_CANCEL_SECONDS = 120;
 
     private static final long INTERRUPTED_MILLIS = 3_000;
     private static final long START_PAUSE_MILLIS = 5;
@@ -58,6 +56,9 @@ final class MemberLifecycle {
 
     private final MemberComponents components;
     private final FatalErrorWatchdog watchdog;
+
+    /** Completes when the shutdown has finished and the directory is unlocked. */
+    private final CompletableFuture<Void> terminated = new CompletableFuture<>();
 
     /** The read barrier that startup is waiting for, or null. Confined to the starting thread. */
     private @Nullable CompletableFuture<Void> catchUp;
@@ -284,47 +285,33 @@ final class MemberLifecycle {
         }
     }
 
-    /** Shuts the member down, waiting up to 45 s, or 3 s if interrupted. Idempotent. */
+    /**
+     * Shuts the member down, waiting up to 45 s, or 3 s if interrupted. The directory stays locked for as long as this
+     * incarnation may write to it; see {@link #terminated}. Idempotent.
+     */
     void close() {
         if (!components.closed.compareAndSet(false, true)) {
             return;
         }
-        watchdog.close();
         MembershipMonitor monitor = components.monitor;
+        runStep(watchdog::close);
         if (monitor != null) {
-            monitor.close();
+            runStep(monitor::close);
         }
         RatisMember running = components.replica.memberOrNull();
         if (running != null && components.cluster != null) {
-            components.leases.release();
-            if (components.gracefulShutdown != null) {
-                components.gracefulShutdown.run(running, served ? LEAVE_TIMEOUT : Duration.ZERO);
+            runStep(components.leases::release);
+            GracefulShutdown shutdown = components.gracefulShutdown;
+            if (shutdown != null) {
+                runStep(() -> shutdown.run(running, served ? LEAVE_TIMEOUT : Duration.ZERO));
             }
         }
-        components.replicaSupervisor.close();
-        components.commit.close();
-        components.backgroundCommit.close();
-        components.barrier.close();
-        components.scheduler.shutdownNow();
-        Thread closer = StoreThreads.daemon("concord-close").newThread(() -> {
-            components.forwarding.close();
-            if (monitor != null) {
-                monitor.awaitClosed();
-            }
-            RatisMember ending = components.replicaSupervisor.awaitStart();
-            if (ending != null) {
-                ending.close();
-                components.replicaSupervisor
-                        .awaitTermination(); // or the next store in this directory could find files still being written
-            }
-            if (components.tls != null) {
-                components.tls.close();
-            }
-            components.buffers.close();
-            finishSnapshot();
-            components.replica.stateMachine().release();
-            components.directory.close();
-        });
+        runStep(components.replicaSupervisor::close);
+        runStep(components.commit::close);
+        runStep(components.backgroundCommit::close);
+        runStep(components.barrier::close);
+        runStep(components.scheduler::shutdownNow);
+        Thread closer = StoreThreads.daemon("concord-close").newThread(this::releaseResources);
         closer.start();
         if (awaitTermination(closer)) {
             components.log.stopped();
@@ -332,6 +319,47 @@ final class MemberLifecycle {
             TimeoutException where = new TimeoutException("stack of the closing thread");
             where.setStackTrace(closer.getStackTrace());
             LOG.warn("the store in {} is still closing", components.directory.path(), where);
+        }
+    }
+
+    /** Completes when {@link #close} has unlocked the directory, which may be after it has returned. */
+    CompletableFuture<Void> terminated() {
+        return terminated;
+    }
+
+    private void releaseResources() {
+        runStep(components.forwarding::close);
+        if (components.monitor != null) {
+            runStep(components.monitor::awaitClosed);
+        }
+        runStep(this::closeServer);
+        // Also without a current server: one that a restart or Ratis itself has closed may still be writing.
+        runStep(components.replicaSupervisor::awaitTermination);
+        if (components.tls != null) {
+            runStep(components.tls::close);
+        }
+        runStep(components.buffers::close);
+        runStep(this::finishSnapshot);
+        runStep(components.replica.stateMachine()::release);
+        runStep(components.directory::close);
+        terminated.complete(null);
+    }
+
+    private void closeServer() {
+        RatisMember server = components.replicaSupervisor.awaitStart();
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    /** Runs one step of the shutdown. A failure must not skip the later steps, which free the port and the directory. */
+    private void runStep(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            LOG.warn("the store in {} did not close cleanly", components.directory.path(), e);
+        } catch (Error e) {
+            components.registrations.errors().record(Thread.currentThread(), e);
         }
     }
 
@@ -360,9 +388,8 @@ final class MemberLifecycle {
                 return;
             }
             components.replica.stateMachine().release(); // cancels the snapshot; the log has all of its content
-            if (!components.snapshotWriter.awaitTermination(SNAPSHOT_CANCEL_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("a snapshot is still being written to {}", components.directory.path());
-            }
+            // No timeout: the snapshot may be in an fsync of gigabytes.
+            boolean unused = components.snapshotWriter.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -18,6 +18,7 @@ import org.slf4j.Logger;
 final class MemberSupervisor implements AutoCloseable {
     private static final Logger LOG = Log.of(MemberSupervisor.class);
     private static final long RETRY_MILLIS = 1_000;
+    private static final long POLL_MILLIS = 10;
 
     /** How long closing waits for an incarnation that is starting. */
     private static final long CLOSE_MILLIS = 45_000;
@@ -92,9 +93,22 @@ final class MemberSupervisor implements AutoCloseable {
                 throw new StartException(cannotServe(ended, decision));
             }
             logRestart(decision);
-            ended.close();
+            long closing = System.nanoTime();
+            terminate(ended);
+            began += System.nanoTime() - closing; // a slow close does not count against the timeout
             open(handover(ended, decision));
         } while (!latest.awaitService());
+    }
+
+    /** Closes an incarnation and waits, without a timeout, until it has unlocked the directory or the store is closed. */
+    private void terminate(MemberLifecycle ended) {
+        ended.close();
+        while (!closed && !ended.terminated().isDone()) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new StartException("interrupted while the store was starting");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+        }
     }
 
     private void open(MemberLauncher.Handover handover) {
@@ -126,7 +140,7 @@ final class MemberSupervisor implements AutoCloseable {
         MemberLauncher.Handover handover = handover(ended, decision);
         while (!isFinal && !closed) {
             try {
-                latest.close();
+                terminate(latest);
                 open(handover);
                 handover = afterFailure(latest);
                 awaitService();

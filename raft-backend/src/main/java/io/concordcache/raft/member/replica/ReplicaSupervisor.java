@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 public final class ReplicaSupervisor {
     private static final Logger LOG = Log.of(ReplicaSupervisor.class);
     private static final long POLL_MILLIS = 10;
-    private static final long END_TIMEOUT_SECONDS = 30;
+    private static final long RECOVERY_TIMEOUT_SECONDS = 30;
 
     /** Starts Raft servers. Called on one thread at a time; may block. */
     public interface Starter {
@@ -216,7 +216,7 @@ public final class ReplicaSupervisor {
 
     /** Schedules a restart of the server with this configuration. Does not wait. */
     public void recover(Membership membership) {
-        recoveryDeadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_TIMEOUT_SECONDS);
+        recoveryDeadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(RECOVERY_TIMEOUT_SECONDS);
         recoveryAfter = replica.member().position().configurationIndex();
         recovery = membership;
         replica.setProblem("a recovery is in progress");
@@ -280,28 +280,20 @@ public final class ReplicaSupervisor {
         replica.close();
     }
 
-    /** Returns the server to close, or null. Waits for a start in progress, whose caller may have been interrupted. */
+    /**
+     * Returns the server to close, or null. Waits without a timeout for a start or restart in progress, whose caller may
+     * have been interrupted.
+     */
     public @Nullable RatisMember awaitStart() {
-        try {
-            var unused = starting.handle((done, failure) -> done).get(END_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("the server in {} is still starting", directory);
+        while (!starting.isDone() || restarting.get()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         }
         return replica.memberOrNull();
     }
 
-    /** Waits until a closed server has stopped writing to its files; gives up if the disk hangs. */
+    /** Waits without a timeout until a closed server has stopped writing to its files. */
     public void awaitTermination() {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_TIMEOUT_SECONDS);
         while (!replica.stateMachine().isServerTerminated()) {
-            if (System.nanoTime() - deadline > 0) {
-                LOG.warn(
-                        "The log in {} is still being written; do not open a store there until this process has exited",
-                        directory);
-                return;
-            }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         }
     }

@@ -8,7 +8,6 @@ import io.concordcache.raft.store.StartException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -192,8 +191,13 @@ public final class StoreDirectory implements AutoCloseable {
                 throw new StartException("the directory " + path + " is in use by another store (" + holder(path)
                         + "); give each store its own directory, or stop the other one first");
             }
-            deleteCopyFiles(path);
-            return new StoreDirectory(path, lock, false, false);
+            try {
+                deleteCopyFiles(path);
+                return new StoreDirectory(path, lock, false, false);
+            } catch (IOException | RuntimeException e) {
+                lock.close();
+                throw e;
+            }
         } catch (IOException e) {
             throw new StartException("the directory " + path + " cannot be written: " + reason(e), e);
         }
@@ -296,22 +300,21 @@ public final class StoreDirectory implements AutoCloseable {
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.READ);
-        FileLock lock = null;
+        boolean isLocked = false;
         try {
-            lock = channel.tryLock();
+            if (channel.tryLock() != null) {
+                channel.truncate(0);
+                channel.write(ByteBuffer.wrap(thisProcess().getBytes(StandardCharsets.UTF_8)));
+                isLocked = true; // only now: a failed write, as on a full disk, must release the lock
+            }
         } catch (OverlappingFileLockException e) {
             LOG.debug("{} is locked by an older release in this process", directory);
         } finally {
-            if (lock == null) {
+            if (!isLocked) {
                 channel.close();
             }
         }
-        if (lock == null) {
-            return null;
-        }
-        channel.truncate(0);
-        channel.write(ByteBuffer.wrap(thisProcess().getBytes(StandardCharsets.UTF_8)));
-        return channel;
+        return isLocked ? channel : null;
     }
 
     private static String thisProcess() {

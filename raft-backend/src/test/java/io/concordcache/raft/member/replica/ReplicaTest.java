@@ -24,7 +24,9 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -48,6 +50,7 @@ class ReplicaTest {
     private final CountDownLatch applied = new CountDownLatch(1);
     private final AtomicBoolean isDamaged = new AtomicBoolean();
     private final AtomicBoolean isRecorded = new AtomicBoolean();
+    private volatile CompletableFuture<Void> mayStart = CompletableFuture.completedFuture(null);
 
     private final class Starter implements ReplicaSupervisor.Starter {
         private final MemberSettings settings;
@@ -62,6 +65,7 @@ class ReplicaTest {
                 throw new StartException("the snapshot is damaged");
             }
             started.add(machine);
+            mayStart.join();
             return RatisLauncher.startSingleNode(settings, directory, machine);
         }
 
@@ -182,6 +186,34 @@ class ReplicaTest {
         assertThatThrownBy(replica::checkReadable)
                 .isInstanceOf(StoreUnavailableException.class)
                 .hasMessageContaining("diverged");
+    }
+
+    /** Otherwise the directory would be unlocked while a server is starting in it. */
+    @Test
+    void closingWaitsForARestartInProgress() {
+        applied.countDown();
+        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        ReplicaSupervisor supervisor = new ReplicaSupervisor(replica(settings), new Starter(settings));
+        supervisor.start();
+        supervisor.awaitLeadership();
+        mayStart = new CompletableFuture<>();
+        await().until(() -> {
+            supervisor.restartBecause("the test requests it");
+            return started.size() == 2;
+        });
+
+        supervisor.close();
+        CompletableFuture<RatisMember> server =
+                CompletableFuture.supplyAsync(supervisor::awaitStart, task -> new Thread(task).start());
+        try {
+            await().during(Duration.ofMillis(200))
+                    .untilAsserted(() -> assertThat(server).isNotDone());
+        } finally {
+            mayStart.complete(null);
+        }
+
+        server.join().close();
+        supervisor.awaitTermination();
     }
 
     /** Ratis also closes servers by itself, and a second close does not wait for the first. */
