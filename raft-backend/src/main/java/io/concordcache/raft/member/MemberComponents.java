@@ -113,7 +113,7 @@ final class MemberComponents {
 
     final @Nullable AccessFileWatcher access;
     final @Nullable Tls tls;
-    final LinkCompression linkCompression;
+    private final LinkCompression linkCompression;
     final PeerClient forwarding;
     private final MemberAuthenticator memberCheck;
 

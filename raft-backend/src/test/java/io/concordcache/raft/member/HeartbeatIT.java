@@ -2,15 +2,10 @@ package io.concordcache.raft.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.settings.MemberSettings;
-import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.tls.TestCa;
-import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,12 +24,12 @@ class HeartbeatIT {
     void anEntryThatOutlastsTheElectionTimeoutCausesNoElection(boolean hasTls) throws Exception {
         List<Member> ports = LocalCluster.freeMembers("m1", "m2", "m3", "l1", "l2", "l3");
         List<Member> members = ports.subList(0, 3);
-        try (SlowProxy one = proxy(ports, 0);
-                SlowProxy two = proxy(ports, 1);
-                SlowProxy three = proxy(ports, 2);
+        try (SlowProxy one = SlowProxy.forMember(ports, 0);
+                SlowProxy two = SlowProxy.forMember(ports, 1);
+                SlowProxy three = SlowProxy.forMember(ports, 2);
                 LocalCluster cluster = LocalCluster.start(
                         members,
-                        settings -> behindProxy(
+                        settings -> SlowProxy.behindProxy(
                                 hasTls ? LocalCluster.withTls(settings, AUTHORITY, security -> security) : settings,
                                 ports))) {
             long cache = TextCache.create(cluster.store("m1"));
@@ -47,20 +42,5 @@ class HeartbeatIT {
             assertThat(TextCache.get(cluster.follower(), cache, "k", ReadLevel.LINEARIZABLE))
                     .hasSize(3_000_000);
         }
-    }
-
-    private static SlowProxy proxy(List<Member> ports, int number) throws Exception {
-        return new SlowProxy(ports.get(number).port(), ports.get(number + 3).port());
-    }
-
-    private static MemberSettings behindProxy(MemberSettings settings, List<Member> ports) {
-        Member listen = ports.get(ports.indexOf(settings.cluster().self()) + 3);
-        return RecordCopier.with(
-                settings,
-                Map.of(
-                        "listen",
-                        new InetSocketAddress(listen.host(), listen.port()),
-                        "operationTimeout",
-                        Duration.ofSeconds(30)));
     }
 }

@@ -41,14 +41,20 @@ class LinkCompressionIT {
 
     private static String value(int number) {
         return ("{\"order\":" + number + ",\"customer\":\"anna\",\"lines\":[")
-                + "{\"article\":17,\"count\":2,\"price\":\"9.99\"},".repeat(30) + "]}";
+                + "{\"article\":17,\"count\":2,\"price\":\"9.99\"},".repeat(300) + "]}";
     }
 
     @ParameterizedTest
     @EnumSource(names = {"LZ4", "ZSTD"})
     void writesAreReplicatedInFewerBytes(Compression how) throws Exception {
-        try (LocalCluster cluster =
-                LocalCluster.start(3, settings -> RecordCopier.with(settings, Map.of("linkCompression", how)))) {
+        List<Member> ports = LocalCluster.freeMembers("m1", "m2", "m3", "l1", "l2", "l3");
+        try (SlowProxy one = SlowProxy.forMember(ports, 0);
+                SlowProxy two = SlowProxy.forMember(ports, 1);
+                SlowProxy three = SlowProxy.forMember(ports, 2);
+                LocalCluster cluster = LocalCluster.start(
+                        ports.subList(0, 3),
+                        settings -> RecordCopier.with(
+                                SlowProxy.behindProxy(settings, ports), Map.of("linkCompression", how)))) {
             long cache = TextCache.create(cluster.follower());
             List<MemberStore> all = List.of(cluster.store("m1"), cluster.store("m2"), cluster.store("m3"));
             for (int i = 0; i < 120; i++) {
@@ -56,10 +62,9 @@ class LinkCompressionIT {
                 assertThat(TextCache.get(all.get((i + 1) % 3), cache, "k" + i, ReadLevel.LINEARIZABLE))
                         .isEqualTo(value(i));
             }
-            // The leader replicates to two followers, and they forward their writes: each link carries part of 120 kB.
-            for (MemberStore store : all) {
-                assertThat(store.components().linkCompression.savedBytes()).isGreaterThan(20_000);
-            }
+            // Uncompressed, the forwarded writes alone would take 1 MB, and the replication to each follower 1.5 MB.
+            assertThat(one.forwardedBytes() + two.forwardedBytes() + three.forwardedBytes())
+                    .isBetween(1L, 900_000L);
         }
     }
 
@@ -79,7 +84,6 @@ class LinkCompressionIT {
                 var unused = System.in.read();
                 long cache = Objects.requireNonNull(store.cache("c")).id();
                 System.out.println(TextCache.get(store, cache, "k", ReadLevel.LINEARIZABLE));
-                System.out.println(store.components().linkCompression.savedBytes());
                 unused = System.in.read();
             }
         }
@@ -135,7 +139,6 @@ class LinkCompressionIT {
             }
             to.println();
             assertThat(says.readLine()).isEqualTo(value(7));
-            assertThat(says.readLine()).isEqualTo("0");
         } finally {
             stores.forEach(MemberStore::close);
             without.destroyForcibly();

@@ -1,13 +1,20 @@
 package io.concordcache.raft.member;
 
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.settings.RecordCopier;
+import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /** Forwards connections between two ports of the loopback address, each at 1.5 MB a second at most. */
@@ -16,11 +23,34 @@ final class SlowProxy implements AutoCloseable {
 
     private final ServerSocket server = new ServerSocket();
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
+    private final AtomicLong forwarded = new AtomicLong();
 
     SlowProxy(int from, int to) throws IOException {
         server.setReuseAddress(true);
         server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), from));
         start(() -> accept(to));
+    }
+
+    /** Returns a proxy for one of three members. The list holds the members, followed by their listen addresses. */
+    static SlowProxy forMember(List<Member> ports, int number) throws IOException {
+        return new SlowProxy(ports.get(number).port(), ports.get(number + 3).port());
+    }
+
+    /** Makes a member listen behind its proxy; see {@link #forMember}. */
+    static MemberSettings behindProxy(MemberSettings settings, List<Member> ports) {
+        Member listen = ports.get(ports.indexOf(settings.cluster().self()) + 3);
+        return RecordCopier.with(
+                settings,
+                Map.of(
+                        "listen",
+                        new InetSocketAddress(listen.host(), listen.port()),
+                        "operationTimeout",
+                        Duration.ofSeconds(30)));
+    }
+
+    /** Returns the bytes forwarded so far, in both directions. */
+    long forwardedBytes() {
+        return forwarded.get();
     }
 
     private static void start(Runnable task) {
@@ -41,7 +71,7 @@ final class SlowProxy implements AutoCloseable {
         }
     }
 
-    private static void serve(Socket caller, int to) {
+    private void serve(Socket caller, int to) {
         try (caller;
                 Socket callee = new Socket(InetAddress.getLoopbackAddress(), to)) {
             caller.setTcpNoDelay(true);
@@ -53,10 +83,11 @@ final class SlowProxy implements AutoCloseable {
         }
     }
 
-    private static void copy(Socket from, Socket to) {
+    private void copy(Socket from, Socket to) {
         byte[] buffer = new byte[64 << 10];
         try (to) {
             for (int read; (read = from.getInputStream().read(buffer)) >= 0; ) {
+                forwarded.addAndGet(read);
                 to.getOutputStream().write(buffer, 0, read);
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(read / BYTES_PER_MILLI));
             }

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -28,7 +27,6 @@ public final class LinkCompression {
 
     private final Compression wanted;
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
-    private final LongAdder saved = new LongAdder();
 
     public LinkCompression(Compression wanted) {
         this.wanted = wanted;
@@ -46,11 +44,6 @@ public final class LinkCompression {
         }
     }
 
-    /** Returns the bytes that compression has saved on outgoing frames. For tests, which cannot otherwise tell that it is in use. */
-    public long savedBytes() {
-        return saved.sum();
-    }
-
     /** Returns the compressed body, or null if compression does not pay. */
     @Nullable
     ByteBuffer compress(Compression how, ByteBuffer body) {
@@ -62,7 +55,6 @@ public final class LinkCompression {
         if (compressed.length + Integer.BYTES >= length) {
             return null;
         }
-        saved.add((long) length - compressed.length - Integer.BYTES);
         return ByteBuffer.allocate(compressed.length + Integer.BYTES)
                 .putInt(length)
                 .put(compressed)

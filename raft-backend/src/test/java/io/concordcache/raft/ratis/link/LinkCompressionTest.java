@@ -46,12 +46,10 @@ class LinkCompressionTest {
         ByteBuffer packed = compression.compress(
                 how, ByteBuffer.wrap(around, before, length).slice());
         if (packed == null) {
-            assertThat(compression.savedBytes()).isZero();
             return;
         }
         assertThat(length).isGreaterThanOrEqualTo(LinkCompression.THRESHOLD_BYTES);
         assertThat(packed.remaining()).isLessThan(length);
-        assertThat(compression.savedBytes()).isEqualTo(length - packed.remaining());
         byte[] sent = Arrays.copyOfRange(packed.array(), packed.arrayOffset(), packed.arrayOffset() + packed.limit());
         assertThat(LinkCompression.decompress(how, sent)).isEqualTo(body);
     }

@@ -8,7 +8,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.concordcache.raft.marshal.compress.Compression;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,6 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import jdk.net.ExtendedSocketOptions;
 import org.junit.jupiter.api.AfterEach;
@@ -161,7 +165,8 @@ class LinkTest {
         LinkCompression asking = new LinkCompression(how);
         LinkCompression asked = new LinkCompression(Compression.OFF);
         try (Link from = Link.connect(address(), "from", timer, asking, null, here);
-                Link to = serve("to", asked, link -> there)) {
+                CountingSocket wire = new CountingSocket(accepted());
+                Link to = Link.serve(wire.socket, wire, "to", timer, asked, link -> there)) {
             from.awaitCompression(10_000);
             List<Thread> threads = new ArrayList<>();
             for (int t = 0; t < 4; t++) {
@@ -185,8 +190,45 @@ class LinkTest {
             await().until(() -> there.bodies.size() == 400 && here.bodies.size() == 400);
             there.bodies.forEach((id, bytes) -> assertThat(bytes).isEqualTo(text(id).array()));
             here.bodies.forEach((id, bytes) -> assertThat(bytes).isEqualTo(text(id).array()));
-            assertThat(asking.savedBytes()).isGreaterThan(400_000);
-            assertThat(asked.savedBytes()).isGreaterThan(400_000);
+            long payload = here.bodies.values().stream()
+                    .mapToLong(bytes -> bytes.length)
+                    .sum();
+            assertThat(wire.received.get()).isBetween(1L, payload / 4);
+            assertThat(wire.sent.get()).isBetween(1L, payload / 4);
+        }
+    }
+
+    /** Counts the bytes that pass through a socket in bulk reads and writes. */
+    private static final class CountingSocket extends Socket {
+        private final Socket socket;
+        private final AtomicLong received = new AtomicLong();
+        private final AtomicLong sent = new AtomicLong();
+
+        CountingSocket(Socket socket) {
+            this.socket = socket;
+        }
+
+        @Override
+        public InputStream getInputStream() throws IOException {
+            return new FilterInputStream(socket.getInputStream()) {
+                @Override
+                public int read(byte[] bytes, int offset, int length) throws IOException {
+                    int read = in.read(bytes, offset, length);
+                    received.addAndGet(Math.max(0, read));
+                    return read;
+                }
+            };
+        }
+
+        @Override
+        public OutputStream getOutputStream() throws IOException {
+            return new FilterOutputStream(socket.getOutputStream()) {
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    sent.addAndGet(length);
+                    out.write(bytes, offset, length);
+                }
+            };
         }
     }
 
@@ -229,7 +271,6 @@ class LinkTest {
             Raw sent = Raw.read(in);
             assertThat(sent.kind).isEqualTo(CALL);
             assertThat(sent.body).isEqualTo(text(50).array());
-            assertThat(asking.savedBytes()).isZero();
             assertThat(from.isOpen()).isTrue();
         }
     }
