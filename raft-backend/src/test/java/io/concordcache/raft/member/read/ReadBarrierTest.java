@@ -7,6 +7,7 @@ import io.concordcache.raft.commit.AppliedIndex;
 import io.concordcache.raft.ratis.MemberPosition;
 import io.concordcache.raft.ratis.Voters;
 import io.concordcache.raft.store.Member;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -86,6 +87,12 @@ class ReadBarrierTest {
             return to.size() >= times;
         });
         to.get(times - 1).answer().complete(position);
+    }
+
+    private int requestCount() {
+        synchronized (asked) {
+            return asked.size();
+        }
     }
 
     @Test
@@ -187,8 +194,11 @@ class ReadBarrierTest {
     @Test
     void aCancelledReadDoesNotBlockLaterReads() {
         barrier = new ReadBarrier(group, scheduler);
-        CompletableFuture<Void> read = barrier.await();
-        read.cancel(false);
+        // On the scheduler's only thread, so that the round cannot time out before the read is cancelled.
+        CompletableFuture.runAsync(() -> barrier.await().cancel(false), scheduler)
+                .join();
+        // The round times out, and without waiters it is not retried.
+        await().during(Duration.ofMillis(600)).until(() -> requestCount() == 2);
         CompletableFuture<Void> later = barrier.await();
         applied.advanceTo(10);
         // A round may time out at any moment, so every request gets a response.
