@@ -41,7 +41,7 @@ class PageTest {
     void thePageMatchesTheStoredFigures() throws IOException {
         String page = Files.readString(ROOT.resolve("docs/performance.md"));
         assertThat(Page.written(page, Page.read(ROOT.resolve("benchmarks/figures"))))
-                .as("write the tables anew by: benchmarks/run --page tables")
+                .as("regenerate the tables with: benchmarks/run --page tables")
                 .isEqualTo(page);
     }
 

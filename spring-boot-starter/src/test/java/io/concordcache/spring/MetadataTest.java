@@ -113,9 +113,9 @@ class MetadataTest {
         if (Boolean.getBoolean("metadata.write")) {
             Files.writeString(FILE, expected);
         }
-        assertThat(FILE).as("it is generated; write it anew by: " + COMMAND).exists();
+        assertThat(FILE).as("it is generated; regenerate it with: " + COMMAND).exists();
         assertThat(Files.readString(FILE))
-                .as("it is generated; write it anew by: " + COMMAND)
+                .as("it is generated; regenerate it with: " + COMMAND)
                 .isEqualTo(expected);
         assertThat(ConcordProperties.STARTER_KEYS)
                 .allSatisfy(own -> assertThat(expected).contains("\"name\": \"concord." + own + "\""));

@@ -19,10 +19,10 @@ class SettingsReferenceTest {
             Files.writeString(PAGE, SettingsReference.markdown());
         }
         assertThat(PAGE)
-                .as("docs/settings.md is generated; write it anew by: " + COMMAND)
+                .as("docs/settings.md is generated; regenerate it with: " + COMMAND)
                 .exists();
         assertThat(Files.readString(PAGE))
-                .as("docs/settings.md is generated; write it anew by: " + COMMAND)
+                .as("docs/settings.md is generated; regenerate it with: " + COMMAND)
                 .isEqualTo(SettingsReference.markdown());
     }
 }

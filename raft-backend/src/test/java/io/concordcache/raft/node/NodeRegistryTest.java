@@ -54,9 +54,9 @@ class NodeRegistryTest {
         assertThat(second.store().cache("none")).isNull();
         second.close();
         assertThatThrownBy(() -> second.store().cache("none")).isInstanceOf(RequestRejectedException.class);
-        try (NodeRegistry.Node anew = open()) {
-            assertThat(anew.store()).isNotSameAs(first.store());
-            assertThat(anew.store().cache("none")).isNull();
+        try (NodeRegistry.Node reopened = open()) {
+            assertThat(reopened.store()).isNotSameAs(first.store());
+            assertThat(reopened.store().cache("none")).isNull();
         }
     }
 
@@ -70,8 +70,8 @@ class NodeRegistryTest {
                     .isSameAs(before);
             assertThat(second.shared(StringBuilder.class, StringBuilder::new)).isEmpty();
         }
-        try (NodeRegistry.Node anew = open()) {
-            assertThat(anew.shared(CountDownLatch.class, () -> new CountDownLatch(1)))
+        try (NodeRegistry.Node reopened = open()) {
+            assertThat(reopened.shared(CountDownLatch.class, () -> new CountDownLatch(1)))
                     .isNotSameAs(before);
         }
     }
@@ -179,8 +179,8 @@ class NodeRegistryTest {
                 .hasMessageContaining("the store of " + LOCAL + " is already open in this JVM with other settings")
                 .hasMessageContaining("PT7S");
         node.close();
-        try (NodeRegistry.Node anew = NodeRegistry.open(LOCAL, others)) {
-            assertThat(anew.store().cache("none")).isNull();
+        try (NodeRegistry.Node reopened = NodeRegistry.open(LOCAL, others)) {
+            assertThat(reopened.store().cache("none")).isNull();
         }
     }
 

@@ -23,8 +23,8 @@ class PeerReconnectorTest {
         }
 
         @Override
-        public CompletableFuture<?> connect(Member other, boolean anew) {
-            connected.add(other.id() + (anew ? " anew" : ""));
+        public CompletableFuture<?> connect(Member other, boolean reconnect) {
+            connected.add(other.id() + (reconnect ? " reconnected" : ""));
             return answer(refusing, other);
         }
 
@@ -53,7 +53,7 @@ class PeerReconnectorTest {
         away.clear();
         reconnector.checkConnections(OTHERS);
         reconnector.checkConnections(OTHERS);
-        assertThat(connected).containsExactly("m2 anew");
+        assertThat(connected).containsExactly("m2 reconnected");
     }
 
     @Test
