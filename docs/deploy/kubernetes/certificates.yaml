@@ -66,5 +66,6 @@ metadata:
   name: concord-access
 data:
   access: |
-    # WHO              ROLES              CACHES
-    certificate  shop  read,write,admin   *
+    # WHO                           ROLES              CACHES
+    certificate  shop               read,write,admin   *
+    certificate  concord-0.concord  read,write,admin   *   # the home shard's servers, which are clients of added shards

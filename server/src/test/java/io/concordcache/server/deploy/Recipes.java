@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -87,14 +88,46 @@ final class Recipes {
 
     /** The only object of this kind in a manifest. */
     static <T> T only(Class<T> kind, String manifest) throws IOException {
-        List<T> found = read(KUBERNETES.resolve(manifest)).stream()
-                .filter(kind::isInstance)
-                .map(kind::cast)
-                .toList();
+        return only(kind, read(KUBERNETES.resolve(manifest)));
+    }
+
+    /** The only object of this kind among these. */
+    static <T> T only(Class<T> kind, List<HasMetadata> objects) {
+        List<T> found =
+                objects.stream().filter(kind::isInstance).map(kind::cast).toList();
         if (found.size() != 1) {
-            throw new IllegalArgumentException(manifest + " has " + found.size() + " of " + kind);
+            throw new IllegalArgumentException("the manifest has " + found.size() + " of " + kind);
         }
         return found.get(0);
+    }
+
+    /**
+     * Returns the objects of an added shard, as docs/deploy/shard derives them from a manifest.
+     *
+     * @throws IllegalArgumentException if the script fails
+     */
+    static List<HasMetadata> shard(String name, String manifest) throws IOException {
+        Process script = new ProcessBuilder(
+                        DEPLOY.resolve("shard").toString(),
+                        name,
+                        KUBERNETES.resolve(manifest).toString())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(script.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (script.onExit().join().exitValue() != 0) {
+            throw new IllegalArgumentException(output);
+        }
+        return objects(output);
+    }
+
+    /** Returns the command with this prefix that the page runs in the first server. */
+    static String execCommand(String prefix) throws IOException {
+        String exec = "kubectl exec concord-0 -- ";
+        return Files.readAllLines(ROOT.resolve("docs/deploy.md")).stream()
+                .filter(line -> line.startsWith(exec + prefix))
+                .map(line -> line.substring(exec.length()))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("the page does not show " + prefix));
     }
 
     /** The certificate of this name. */

@@ -11,6 +11,7 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.StoreSettings;
 import io.concordcache.raft.store.Member;
 import io.fabric8.certmanager.api.model.v1.Certificate;
+import io.fabric8.certmanager.api.model.v1.CertificateSpec;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,6 +90,11 @@ class RecipesTest {
                 .node();
     }
 
+    private static MemberSettings server(Container container, String pod) {
+        return ServerSettings.load(new SettingsLoader(variables(container, pod), Map.of()), null, Map.of())
+                .member();
+    }
+
     private static void isFirstOf(StatefulSet set, MemberSettings settings) {
         ClusterSettings cluster = Objects.requireNonNull(settings.cluster());
         String name = set.getMetadata().getName();
@@ -101,11 +108,7 @@ class RecipesTest {
     @ParameterizedTest
     @ValueSource(strings = {"servers.yaml", "servers-memory.yaml", "servers-tls.yaml"})
     void serverSettingsAreValid(String manifest) throws IOException {
-        Map<String, String> variables = variables(container(manifest), "concord-0");
-        isFirstOf(
-                set(manifest),
-                ServerSettings.load(new SettingsLoader(variables, Map.of()), null, Map.of())
-                        .member());
+        isFirstOf(set(manifest), server(container(manifest), "concord-0"));
     }
 
     @Test
@@ -202,6 +205,69 @@ class RecipesTest {
                 .toList();
         Certificate certificate = Recipes.certificate("concord-servers");
         assertThat(certificate.getSpec().getDnsNames()).isEqualTo(hosts);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"servers.yaml", "servers-memory.yaml", "servers-tls.yaml"})
+    void anAddedShardHasItsOwnPodsAndTheSameClusterName(String manifest) throws IOException {
+        List<HasMetadata> shard = Recipes.shard("b", manifest);
+        assertThat(shard).allMatch(object -> object.getMetadata().getName().startsWith("concord-b"));
+        StatefulSet set = Recipes.only(StatefulSet.class, shard);
+        MemberSettings settings =
+                server(set.getSpec().getTemplate().getSpec().getContainers().get(0), "concord-b-0");
+        isFirstOf(set, settings);
+        assertThat(settings.clusterName())
+                .isEqualTo(server(container(manifest), "concord-0").clusterName());
+        Service service = Recipes.only(Service.class, shard);
+        assertThat(service.getMetadata().getName()).isEqualTo(set.getSpec().getServiceName());
+        assertThat(List.of(
+                        set.getSpec().getTemplate().getMetadata().getLabels(),
+                        set.getSpec().getSelector().getMatchLabels(),
+                        service.getSpec().getSelector(),
+                        Recipes.only(PodDisruptionBudget.class, shard)
+                                .getSpec()
+                                .getSelector()
+                                .getMatchLabels()))
+                .containsOnly(Map.of("app", "concord-b"));
+        assertThat(Recipes.execCommand("concord shards add"))
+                .endsWith(Objects.requireNonNull(settings.cluster()).members().stream()
+                        .map(Member::address)
+                        .collect(Collectors.joining(",", " b ", "")));
+    }
+
+    @Test
+    void anAddedShardAdmitsItselfTheHomeShardAndClients() throws IOException {
+        assertThat(Recipes.shard("b", "servers.yaml").stream()
+                        .filter(NetworkPolicy.class::isInstance)
+                        .map(policy -> ((NetworkPolicy) policy).getSpec())
+                        .filter(policy ->
+                                policy.getPodSelector().getMatchLabels().equals(Map.of("app", "concord-b")))
+                        .flatMap(policy -> policy.getIngress().stream())
+                        .flatMap(rule -> rule.getFrom().stream())
+                        .map(peer -> peer.getPodSelector().getMatchLabels()))
+                .containsExactlyInAnyOrder(
+                        Map.of("app", "concord-b"), Map.of("app", "concord"), Map.of("concord-client", "true"));
+    }
+
+    @Test
+    void anAddedShardHasItsOwnCertificateFromTheSameIssuer() throws IOException {
+        List<HasMetadata> shard = Recipes.shard("b", "servers-tls.yaml");
+        CertificateSpec certificate = Recipes.only(Certificate.class, shard).getSpec();
+        assertThat(certificate.getDnsNames())
+                .containsExactly("concord-b-0.concord-b", "concord-b-1.concord-b", "concord-b-2.concord-b");
+        assertThat(certificate.getIssuerRef())
+                .isEqualTo(Recipes.certificate("concord-servers").getSpec().getIssuerRef());
+        PodSpec pod = Recipes.only(StatefulSet.class, shard).getSpec().getTemplate().getSpec();
+        assertThat(certificate.getSecretName()).isEqualTo("concord-b-servers");
+        assertThat(pod.getVolumes())
+                .anyMatch(volume -> volume.getSecret() != null
+                        && volume.getSecret().getSecretName().equals(certificate.getSecretName()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "home", "B", "1", "a/b", "a.b"})
+    void anInvalidShardNameIsRejected(String name) {
+        assertThatThrownBy(() -> Recipes.shard(name, "servers.yaml")).hasMessageContaining("NAME has up to 40");
     }
 
     /** The variants are copies of one file, so that each can be used as it is. */
