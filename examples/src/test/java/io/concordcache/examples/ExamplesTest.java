@@ -278,6 +278,22 @@ class ExamplesTest {
         }
     }
 
+    /** Needs the server's distribution, which the build packages before this module. */
+    @Test
+    @Tag("slow")
+    @Tag("long")
+    void shardIsAddedUnderLoad() throws Exception {
+        boolean correct = Shards.show(
+                new PrintStream(printed, true, StandardCharsets.UTF_8), Path.of("../server/target/concord"), 5_000);
+        System.out.println(printed());
+        assertThat(correct).as(printed()).isTrue();
+        assertThat(printed())
+                .contains("concord shards add c ", "5,000 of 5,000")
+                .containsPattern("failed calls +0\\R")
+                .containsPattern("longest call +[\\d,]+ ms");
+        assertThat(children()).isEmpty();
+    }
+
     @Test
     @Tag("slow")
     void hibernate() {
