@@ -55,7 +55,8 @@ final class CacheCommands {
                         "cache", info.definition().name(),
                         "entries", store.size(info.id()),
                         "max-entries", bound(info.definition().maxEntries()),
-                        "max-bytes", bound(info.definition().maxBytes())));
+                        "max-bytes", bound(info.definition().maxBytes()),
+                        "partitioned", info.definition().isPartitioned()));
             }
             target.output().printRecords(rows, "no caches");
             return 0;
@@ -80,6 +81,7 @@ final class CacheCommands {
                     "expiry-after-access", CacheText.shown(expiry.onAccess()),
                     "expiry-after-update", CacheText.shown(expiry.onUpdate()));
             row.putAll(Amendment.plain(cache.definition()).attributes());
+            row.put("partitioned", cache.definition().isPartitioned());
             String by = Amendment.by(cache.definition());
             if (by != null) {
                 row.put("changed-by", by);
@@ -124,11 +126,15 @@ final class CacheCommands {
                 description = "TTL after creation or update, such as 30m (default: the server's setting, else none)")
         private @Nullable Duration timeToLive;
 
+        @Option(names = "--partitioned", description = "spread the entries over the shards; cannot be changed later")
+        private boolean partitioned;
+
         @Override
         int run(RoutingStore store) {
             CacheDefinition given = CacheText.definition(name, maxEntries, maxBytes, timeToLive);
-            Outcome created = store.execute(new io.concordcache.raft.core.Command.CreateCache(
-                    CacheResolver.merge(given, store.serverDefinition(name))));
+            CacheDefinition merged = CacheResolver.merge(given, store.serverDefinition(name));
+            Outcome created = store.execute(
+                    new io.concordcache.raft.core.Command.CreateCache(partitioned ? merged.withPartitioned(true) : merged));
             if (!created.held()) {
                 throw new IllegalArgumentException("cache '" + name + "' already exists");
             }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Command;
             "0:success",
             "1:failure: no server responded, or the request was rejected; nothing changed unless the error says so",
             "2:invalid command line",
-            "3:no such cache, key or member",
+            "3:no such cache, key, member or shard",
             "4:outcome unknown: the request may or may not have been applied"
         },
         footerHeading = "%nExamples:%n",
@@ -76,6 +76,12 @@ public final class Main extends ClusterCommands.CommandGroup {
                         .addSubcommand(new ClusterCommands.MembersAdd())
                         .addSubcommand(new ClusterCommands.MembersRemove())
                         .addSubcommand(new ClusterCommands.MembersRecover()))
+                .addSubcommand(new CommandLine(new ShardCommands.Shards())
+                        .addSubcommand(new ShardCommands.ShardsList())
+                        .addSubcommand(new ShardCommands.ShardsAdd())
+                        .addSubcommand(new ShardCommands.ShardsRemove())
+                        .addSubcommand(new ShardCommands.ShardsRepair())
+                        .addSubcommand(new ShardCommands.ShardsRebalance()))
                 .addSubcommand(new CommandLine(new ClusterCommands.Leader())
                         .addSubcommand(new ClusterCommands.LeaderTransfer()))
                 .addSubcommand(new CommandLine(new ClusterCommands.Upgrade())
@@ -141,7 +147,7 @@ public final class Main extends ClusterCommands.CommandGroup {
         return notFound ? NOT_FOUND : failure instanceof OutcomeUnknownException ? UNKNOWN : FAILED;
     }
 
-    /** Thrown if a cache, key or member does not exist. */
+    /** Thrown if a cache, key, member or shard does not exist. */
     static final class NotFoundException extends RuntimeException {
         private static final long serialVersionUID = 1;
 

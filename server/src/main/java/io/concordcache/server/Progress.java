@@ -48,6 +48,13 @@ final class Progress implements AutoCloseable {
         }
     }
 
+    /** Also updates a total that changes. */
+    void stepTo(long done, long total) {
+        if (bar != null) {
+            bar.maxHint(total).stepTo(done);
+        }
+    }
+
     @Override
     public void close() {
         if (bar != null) {

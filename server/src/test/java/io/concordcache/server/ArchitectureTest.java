@@ -30,6 +30,7 @@ class ArchitectureTest {
                     "io.concordcache.raft.management",
                     "io.concordcache.raft.member",
                     "io.concordcache.raft.settings",
+                    "io.concordcache.raft.shard..",
                     "io.concordcache.raft.store",
                     "io.concordcache.raft.tls");
 
