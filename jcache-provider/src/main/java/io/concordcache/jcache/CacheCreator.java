@@ -1,6 +1,7 @@
 package io.concordcache.jcache;
 
 import io.concordcache.raft.config.DefinitionRequest;
+import io.concordcache.raft.config.PartitioningResolver;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
@@ -22,8 +23,11 @@ final class CacheCreator {
 
     private final CacheStore store;
     private final DefinitionPoller poller;
+    private final boolean isHomeOnly;
 
-    CacheCreator(CacheStore store, DefinitionPoller poller) {
+    /** @param isHomeOnly whether the cache must not be partitioned, whatever its name */
+    CacheCreator(CacheStore store, DefinitionPoller poller, boolean isHomeOnly) {
+        this.isHomeOnly = isHomeOnly;
         this.store = store;
         this.poller = poller;
     }
@@ -35,7 +39,7 @@ final class CacheCreator {
      * @throws StoreException if the store rejects the request or does not respond
      */
     CacheInfo create(DefinitionRequest own) {
-        DefinitionRequest request = own.withServerSettings(store);
+        DefinitionRequest request = complete(own);
         String name = request.definition().name();
         for (int i = 0; i < ATTEMPTS; i++) {
             CacheInfo existing;
@@ -51,7 +55,9 @@ final class CacheCreator {
             if (existing == null) {
                 continue;
             }
+            requireUsable(existing);
             DefinitionTranslator.requireSameTypes(existing.definition(), request.definition());
+            request.warnOfPartitioning(existing.definition());
             CacheInfo now = update(existing, request);
             if (now != null) { // otherwise it was destroyed concurrently
                 return now;
@@ -70,12 +76,41 @@ final class CacheCreator {
      */
     @Nullable
     CacheInfo open(DefinitionRequest own) {
-        CacheInfo existing = store.cache(own.definition().name());
+        CacheInfo existing = find(own.definition().name());
         if (existing == null || !existing.definition().attributes().containsKey(DefinitionTranslator.KEY_TYPE)) {
             return existing;
         }
-        DefinitionRequest request = own.withServerSettings(store);
+        DefinitionRequest request = complete(own);
+        request.warnOfPartitioning(existing.definition());
         return request.isEmpty() ? existing : update(existing, request);
+    }
+
+    /**
+     * Returns the cache as the store defines it, or null if there is none.
+     *
+     * @throws StoreException if this node cannot use it, or the store does not respond
+     */
+    @Nullable
+    CacheInfo find(String name) {
+        CacheInfo existing = store.cache(name);
+        if (existing != null) {
+            requireUsable(existing);
+        }
+        return existing;
+    }
+
+    private DefinitionRequest complete(DefinitionRequest own) {
+        DefinitionRequest request = own.withServerSettings(store);
+        return isHomeOnly ? request.onHomeShard() : request;
+    }
+
+    private void requireUsable(CacheInfo existing) {
+        if (isHomeOnly) {
+            PartitioningResolver.requireOnHomeShard(existing.definition());
+        }
+        if (existing.definition().isPartitioned() && store.metrics().member() != null) {
+            throw RequestRejectedException.partitioned(existing.definition().name());
+        }
     }
 
     /** A caller without permission to create the cache may still use an existing one. */

@@ -7,6 +7,7 @@ import io.concordcache.jcache.operation.UserCallbackFactory;
 import io.concordcache.raft.config.CacheNames;
 import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.config.ManagerUri;
 import io.concordcache.raft.config.SettingsHolder;
@@ -68,6 +69,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private final ClassLoader loader;
     private final Properties properties;
     private final ConcordSettings settings;
+    private final Set<String> homeOnly = ConcurrentHashMap.newKeySet();
     private final PendingStore pendingStore;
     private final ExecutorService executor;
     private final ManagerCleanup cleanup;
@@ -203,6 +205,20 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         return declaredTypes.getOrDefault(cacheName, NO_TYPES);
     }
 
+    /**
+     * Declares that a cache must not be partitioned, as a cache of feature flags. From now on {@code caches.default} and patterns do not
+     * partition it, and opening it fails if it is partitioned. Does not block.
+     *
+     * @param cacheName not null
+     * @throws CacheException if this manager's settings ask by name for the cache to be partitioned
+     */
+    public void keepOnHomeShard(String cacheName) {
+        CacheNames.check(cacheName);
+        var unused = translatingFailures(
+                cacheName, () -> DefinitionTranslator.request(cacheName, settings).onHomeShard());
+        homeOnly.add(cacheName);
+    }
+
     /** Returns the effective settings, one per line, each with its origin. */
     public String describeSettings() {
         return settings.describe();
@@ -253,7 +269,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
                 CacheCallbacks<K, V> objects = CacheCallbacks.of(complete, factory);
                 DefinitionRequest request = DefinitionTranslator.request(
                         cacheName, complete, !byCode.isEternal(), objects.expiry(), settings);
-                CacheCreator creation = new CacheCreator(node().store(), poller());
+                CacheCreator creation = creator(cacheName);
                 CacheInfo info = translatingFailures(cacheName, () -> creation.create(request));
                 ConcordCache<K, V> cache = cache(info, complete, objects);
                 register(cache.open(), info);
@@ -314,6 +330,8 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             return call.get();
         } catch (StoreException e) {
             throw ExceptionTranslator.translate(e, cacheName);
+        } catch (ConfigurationException e) {
+            throw new CacheException(e.getMessage(), e);
         }
     }
 
@@ -357,13 +375,17 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
      */
     public @Nullable Cache<?, ?> getCacheAsDefined(String cacheName) {
         checkOpen();
-        return open(cacheName, name -> node().store().cache(name));
+        return open(cacheName, name -> creator(name).find(name));
+    }
+
+    private CacheCreator creator(String cacheName) {
+        return new CacheCreator(node().store(), poller(), homeOnly.contains(cacheName));
     }
 
     private @Nullable CacheInfo applySettings(String cacheName) {
         return cacheName.isEmpty()
                 ? null
-                : new CacheCreator(node().store(), poller()).open(DefinitionTranslator.request(cacheName, settings));
+                : creator(cacheName).open(DefinitionTranslator.request(cacheName, settings));
     }
 
     /** Returns the open cache, opening it if it exists in the store; null if it does not exist. */

@@ -67,7 +67,8 @@ final class DefinitionTranslator {
                 newlyEffective.add(property);
             }
         }
-        return new DefinitionRequest(definition, true, newlyEffective);
+        // Adds the partitioning; the other values already have the higher precedence.
+        return new DefinitionRequest(CacheResolver.merge(definition, ofSettings), true, newlyEffective);
     }
 
     /** For a cache that is opened without a configuration. */

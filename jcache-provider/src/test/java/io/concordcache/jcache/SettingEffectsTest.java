@@ -130,6 +130,10 @@ class SettingEffectsTest {
                         "5",
                         (manager, own) -> definitionOf(manager, "a").maxEntries()),
                 new Probe(
+                        "caches.p.partitioned",
+                        "true",
+                        (manager, own) -> definitionOf(manager, "p").isPartitioned()),
+                new Probe(
                         "caches.b.max-bytes",
                         "2KB",
                         (manager, own) -> definitionOf(manager, "b").maxBytes()),

@@ -98,6 +98,7 @@ final class FlagCache implements AutoCloseable {
      * @throws IllegalStateException if the manager is closed
      */
     static FlagCache open(CacheManager manager, String name, Events events) {
+        manager.unwrap(ConcordCacheManager.class).keepOnHomeShard(name);
         FlagCache flags = new FlagCache(manager, name, events);
         try {
             var unused = flags.reopen();

@@ -3,10 +3,12 @@ package io.concordcache.hibernate.config;
 import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.store.CacheStore;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -46,11 +48,28 @@ public record RegionConfiguration(DefinitionRequest request, long nearEntries, L
         CacheSettings.Near near = store.cacheSettings(cacheName, alias).near();
         Long nearEntries = hibernate.nearEntries(qualified, name, kind);
         return new RegionConfiguration(
-                new DefinitionRequest(definition, false, Set.of()),
+                onHomeShard(new DefinitionRequest(definition, false, Set.of())),
                 nearEntries != null ? nearEntries : near.on() ? near.maxEntries() : 0,
                 CacheResolver.specificKeys(store, cacheName, alias).stream()
                         .filter(key -> !isNearCacheKey(key) && (isTimestamps || !isSharedKey(key)))
                         .toList());
+    }
+
+    /**
+     * Returns the request, completed with the server's settings. Blocks on a client.
+     *
+     * @throws CacheException if they ask for the region to be partitioned
+     */
+    public DefinitionRequest requestTo(CacheStore store) {
+        return onHomeShard(request.withServerSettings(store));
+    }
+
+    private static DefinitionRequest onHomeShard(DefinitionRequest request) {
+        try {
+            return request.onHomeShard();
+        } catch (ConfigurationException e) {
+            throw new CacheException(e.getMessage(), e);
+        }
     }
 
     private static boolean isNearCacheKey(String key) {

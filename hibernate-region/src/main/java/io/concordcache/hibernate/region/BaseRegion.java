@@ -166,7 +166,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
         }
         CacheStore store = store().store();
         CacheInfo existing = store.cache(cacheName);
-        DefinitionRequest request = configuration.request().withServerSettings(store);
+        DefinitionRequest request = configuration.requestTo(store);
         if (existing == null) {
             existing = create(request.definition());
         }

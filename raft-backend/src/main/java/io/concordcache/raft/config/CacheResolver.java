@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves a cache's bounds and TTL among the sources that specify them (ADR 16). Each source is a
+ * Resolves a cache's bounds, TTL and partitioning among the sources that specify them (ADR 16). Each source is a
  * {@link CacheDefinition} whose {@linkplain CacheProperty#origin origins} say which values it specifies. Has no side
  * effects.
  */
@@ -45,12 +45,20 @@ public final class CacheResolver {
 
         /** As {@link #mark(CacheProperty, CacheDefinition)}, with the name of the setting. */
         public CacheDefinition mark(CacheProperty property, CacheDefinition definition, String setting) {
-            return property.withOrigin(definition, origin + " (" + setting + ")");
+            return property.withOrigin(definition, describe(setting));
+        }
+
+        String describe(String setting) {
+            return origin + " (" + setting + ")";
         }
 
         /** Returns the recorded source of the property, or null. */
         private static @Nullable Source of(CacheProperty property, CacheDefinition definition) {
-            String recorded = Objects.requireNonNullElse(property.origin(definition), "");
+            return ofOrigin(property.origin(definition));
+        }
+
+        static @Nullable Source ofOrigin(@Nullable String origin) {
+            String recorded = Objects.requireNonNullElse(origin, "");
             return Arrays.stream(values())
                     .filter(source -> recorded.startsWith(source.origin))
                     .findFirst()
@@ -83,7 +91,7 @@ public final class CacheResolver {
             definition = property.withOrigin(
                     definition, origin(source, deciding(settings, property, cacheName, aliases), property));
         }
-        return definition;
+        return PartitioningResolver.specifiedBy(source, settings, definition, aliases);
     }
 
     private static String origin(Source source, @Nullable EffectiveSetting setting, CacheProperty property) {
@@ -109,7 +117,7 @@ public final class CacheResolver {
         return SettingTable.CACHES + pattern + "." + property.key();
     }
 
-    private static Stream<EffectiveSetting> configured(ConcordSettings settings) {
+    static Stream<EffectiveSetting> configured(ConcordSettings settings) {
         return settings.effective().stream().filter(setting -> setting.origin().source() != Origin.Source.DEFAULT);
     }
 
@@ -139,7 +147,7 @@ public final class CacheResolver {
                 merged = property.copy(other, merged);
             }
         }
-        return merged;
+        return PartitioningResolver.merge(merged, other);
     }
 
     /** Returns the properties that some source specifies, excluding the built-in defaults. */

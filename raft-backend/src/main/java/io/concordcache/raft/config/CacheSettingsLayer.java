@@ -56,6 +56,11 @@ public record CacheSettingsLayer(
                         && Glob.matches(pattern, cacheName.substring(cacheName.indexOf(':') + 1)));
     }
 
+    /** Returns whether this layer names a cache, as opposed to a pattern or the default. */
+    boolean isForOneCache() {
+        return !isDefault(pattern) && !isPattern(pattern);
+    }
+
     private static boolean isDefault(String pattern) {
         return pattern.equals(SettingTable.DEFAULT_CACHE);
     }

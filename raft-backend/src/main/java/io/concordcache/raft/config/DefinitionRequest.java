@@ -36,11 +36,29 @@ public record DefinitionRequest(CacheDefinition definition, boolean isOwner, Set
      */
     public DefinitionRequest withServerSettings(CacheStore store) {
         return CacheResolver.specified(definition).size() == CacheProperty.values().length
+                        && PartitioningResolver.isSpecified(definition)
                 ? this
                 : new DefinitionRequest(
                         CacheResolver.merge(definition, store.serverDefinition(definition.name())),
                         isOwner,
                         newlyEffective);
+    }
+
+    /**
+     * Returns the request for a region, a session cache or a flag cache; see {@link PartitioningResolver#onHomeShard}.
+     *
+     * @throws ConfigurationException if a setting asks for partitioning by the cache's name
+     */
+    public DefinitionRequest onHomeShard() {
+        return new DefinitionRequest(PartitioningResolver.onHomeShard(definition), isOwner, newlyEffective);
+    }
+
+    /** Logs a warning if this request and the existing cache disagree on partitioning, which cannot be changed. */
+    public void warnOfPartitioning(CacheDefinition existing) {
+        String conflict = PartitioningResolver.conflict(existing, definition);
+        if (conflict != null) {
+            LOG.warn("{}", conflict);
+        }
     }
 
     /** Returns whether the request has only built-in defaults, and so changes no existing cache. */

@@ -563,6 +563,15 @@ final class SettingTable {
                             + " JCache configuration leaves the expiry policy at eternal.")
             .withTradeOffs("Entries expire before they are used again.", "Readers see stale data for longer.");
 
+    static final Setting<Boolean> PARTITIONED = Setting.of(
+                    "partitioned",
+                    SettingType.bool(),
+                    false,
+                    "Whether the cache's entries are spread over the shards. It is fixed when the cache is"
+                            + " created, and the bounds apply to the whole cache. Hibernate regions, sessions and"
+                            + " feature flags cannot be partitioned: `caches.default` and patterns skip them.")
+            .onlyFor(Set.of(NodeRole.SERVER, NodeRole.CLIENT));
+
     static final Setting<Duration> REFRESH_AFTER = Setting.of(
                     "refresh-after",
                     SettingType.duration(Duration.ofMillis(1), Duration.ofDays(3650))
@@ -723,6 +732,7 @@ final class SettingTable {
             MAX_ENTRIES,
             MAX_BYTES,
             TIME_TO_LIVE,
+            PARTITIONED,
             REFRESH_AFTER,
             STATISTICS,
             MANAGEMENT,

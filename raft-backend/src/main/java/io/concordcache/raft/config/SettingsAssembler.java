@@ -71,6 +71,7 @@ final class SettingsAssembler {
         List<CacheSettingsLayer> layers = new ArrayList<>();
         caches.forEach(cache -> layers.add(layer(cache)));
         layers.add(defaultLayer());
+        layers.forEach(this::checkPartitioning);
         return new ConcordSettings(
                 node(),
                 layers,
@@ -411,6 +412,17 @@ final class SettingsAssembler {
                 set(cache, SettingTable.COMPRESSION_THRESHOLD),
                 set(cache, SettingTable.REFRESH_AFTER),
                 set(cache, SettingTable.MARSHALLER));
+    }
+
+    private void checkPartitioning(CacheSettingsLayer layer) {
+        RawValue raw = byKey.get(SettingTable.cacheKey(layer.pattern(), SettingTable.PARTITIONED));
+        if (raw != null
+                && layer.isForOneCache()
+                && PartitioningResolver.isHomeOnly(layer.pattern())
+                && Objects.equals(SettingTable.PARTITIONED.parse(raw), true)) {
+            throw new ConfigurationException(
+                    raw.key() + " (" + raw.origin() + ") is not allowed: " + PartitioningResolver.HOME_ONLY);
+        }
     }
 
     private CacheSettingsLayer defaultLayer() {

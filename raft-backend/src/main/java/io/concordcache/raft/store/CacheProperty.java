@@ -20,6 +20,9 @@ public enum CacheProperty {
     /** The attribute that records whether a cache's creator had a loader or a writer. Informational, like an origin. */
     public static final String CREATED_WITH = "created-with";
 
+    /** The attribute that records which setting decided whether a cache is partitioned; absent if none did. */
+    public static final String PARTITIONED_FROM = "partitioned-from";
+
     private static final String EXPIRY = "expiry";
     private static final String BY_RULE = "by rule";
 
@@ -80,6 +83,7 @@ public enum CacheProperty {
     public static Map<String, String> attributesWithoutOrigins(CacheDefinition definition) {
         Map<String, String> attributes = new TreeMap<>(definition.attributes());
         attributes.remove(CREATED_WITH);
+        attributes.remove(PARTITIONED_FROM);
         for (CacheProperty property : values()) {
             attributes.remove(property.attribute());
         }

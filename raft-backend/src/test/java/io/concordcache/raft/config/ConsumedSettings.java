@@ -96,7 +96,7 @@ public final class ConsumedSettings {
 
     /** Without the origins, which differ by source. */
     private void addDefinition(CacheDefinition definition) {
-        add(definition.expiry(), definition.maxEntries(), definition.maxBytes());
+        add(definition.expiry(), definition.maxEntries(), definition.maxBytes(), definition.isPartitioned());
     }
 
     private void add(@Nullable Object... read) {

@@ -92,6 +92,7 @@ final class SettingSamples {
         add("max-bytes", "2KB");
         add("time-to-live", "1h");
         add("refresh-after", "1m");
+        add("partitioned", "true");
         add("statistics", "true");
         add("management", "true");
         add("read-level", "eventual");
