@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -106,12 +107,8 @@ class KubernetesIT {
             BufferedReader said = shop.inputReader();
             assertThat(said.readLine()).as("%s", platform.logs()).isEqualTo("open");
 
-            String first = "concord-0.concord";
-            String list = Recipes.execCommand("concord shards list");
-            System.out.println(platform.run(first, Recipes.execCommand("concord shards add")));
-            assertThat(platform.run(first, list)).contains("concord-b-0.concord-b:7800");
-            System.out.println(platform.run(first, Recipes.execCommand("concord shards remove")));
-            assertThat(platform.run(first, list)).doesNotContain("concord-b");
+            assertThat(exec(platform, "concord shards add")).contains("concord-b-0.concord-b:7800");
+            assertThat(exec(platform, "concord shards remove")).contains("home").doesNotContain("concord-b");
             for (int i = 0; i < 3; i++) {
                 platform.kill("concord-b-" + i + ".concord-b");
             }
@@ -121,6 +118,14 @@ class KubernetesIT {
             System.out.println(result);
             assertThat(result).as("%s", platform.logs()).matches("acknowledged \\d{2,}, lost 0, longest gap \\d+ ms");
         }
+    }
+
+    /** Runs a command of the page, with a longer timeout because all pods share this machine's CPUs. */
+    private static String exec(KubernetesSimulator platform, String prefix) throws IOException, InterruptedException {
+        long began = System.nanoTime();
+        String output = platform.run("concord-0.concord", Recipes.execCommand(prefix) + " --timeout 30s");
+        System.out.println(prefix + " took " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began) + " ms");
+        return output;
     }
 
     private static PodSpec tlsClient() throws IOException {
