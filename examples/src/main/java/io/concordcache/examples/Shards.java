@@ -64,7 +64,6 @@ public final class Shards {
                     load.stopped = true;
                 }
                 Timings calls = timings.join();
-                servers.run(out, home, "shards list");
 
                 long found = 0;
                 for (Cache.Entry<Integer, Long> unused : stock) {
