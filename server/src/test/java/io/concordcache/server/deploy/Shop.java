@@ -1,6 +1,7 @@
 package io.concordcache.server.deploy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
@@ -14,7 +15,6 @@ import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.StoreSettings;
-import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.ReadLevel;
@@ -26,7 +26,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 
 /**
  * The application of the recipes: a client or a member, depending on its environment. A member serves its health. A
@@ -39,9 +38,6 @@ final class Shop {
             "-cp",
             System.getProperty("java.class.path"),
             Shop.class.getName());
-    /** Starts a client whose cache is partitioned. */
-    static final List<String> PARTITIONED_COMMAND =
-            Stream.concat(COMMAND.stream(), Stream.of("partitioned")).toList();
 
     private static final int KEYS = 1000;
     private static final int PORT = 8080;
@@ -50,9 +46,9 @@ final class Shop {
     private final long cache;
     private final int[] acknowledged = new int[KEYS];
 
-    private Shop(CacheStore store, CacheDefinition definition) {
+    private Shop(CacheStore store) {
         this.store = store;
-        Outcome created = store.execute(new Command.CreateCache(definition));
+        Outcome created = store.execute(new Command.CreateCache(CacheDefinition.named("visits")));
         this.cache = created.afterVersion();
     }
 
@@ -62,10 +58,10 @@ final class Shop {
                 .node();
         CacheStore store = settings instanceof MemberSettings member
                 ? MemberStore.start(member)
-                : ShardClients.connect((ClientSettings) settings);
+                : ClientStore.connect((ClientSettings) settings);
         Runtime.getRuntime().addShutdownHook(new Thread(store::close));
         if (settings instanceof ClientSettings) {
-            Shop shop = new Shop(store, CacheDefinition.named("visits").withPartitioned(args.length > 0));
+            Shop shop = new Shop(store);
             System.out.println("open");
             System.out.println(shop.visit());
             System.exit(0);
