@@ -1,5 +1,6 @@
 package io.concordcache.server;
 
+import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.admin.CacheText;
 import io.concordcache.admin.write.CacheUpdater;
 import io.concordcache.raft.shard.route.RoutingStore;
@@ -47,19 +48,35 @@ final class CacheCommands {
             footerHeading = "%nExamples:%n",
             footer = "  concord cache list --output json")
     static final class CacheList extends StoreCommand {
+        private boolean isShardDown;
+
         @Override
         int run(RoutingStore store) {
             List<Map<String, @Nullable Object>> rows = new ArrayList<>();
             for (CacheInfo info : store.caches()) {
                 rows.add(RecordPrinter.row(
                         "cache", info.definition().name(),
-                        "entries", store.size(info.id()),
+                        "entries", size(store, info),
                         "max-entries", bound(info.definition().maxEntries()),
                         "max-bytes", bound(info.definition().maxBytes()),
                         "partitioned", info.definition().isPartitioned()));
             }
             target.output().printRecords(rows, "no caches");
             return 0;
+        }
+
+        /** Returns null for the partitioned caches if a shard is down, and waits for that shard only once. */
+        private @Nullable Long size(RoutingStore store, CacheInfo cache) {
+            if (!cache.definition().isPartitioned()) {
+                return store.size(cache.id());
+            }
+            try {
+                return isShardDown ? null : store.size(cache.id());
+            } catch (StoreUnavailableException e) {
+                isShardDown = true;
+                target.printError("warning: partitioned caches cannot be counted: " + e.getMessage());
+                return null;
+            }
         }
     }
 

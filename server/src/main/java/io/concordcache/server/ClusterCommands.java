@@ -6,9 +6,7 @@ import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
-import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.StoreMetrics.LeasedClients;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,67 +30,6 @@ final class ClusterCommands {
         @Override
         public void run() {
             throw new CommandLine.ParameterException(spec.commandLine(), "a command is required");
-        }
-    }
-
-    @Command(
-            name = "status",
-            description = {
-                "Shows the leader and the progress of each member. Works without a quorum; exits with 1 if there is no leader.",
-                "clients: clients with a read lease from the member; copies: keys that their near caches may hold;"
-                        + " drops: invalidations sent; awaited: unacknowledged invalidations, which delay writes.",
-                "memory: estimated heap use and the budget, memory.max; data: the replicated data and its limit."
-            },
-            footerHeading = "%nExamples:%n",
-            footer = {"  concord status", "  concord status --servers a:7800,b:7800 --output json"})
-    static final class Status extends SingleServerCommand {
-        @Override
-        int run(AdminClient server) {
-            ClusterStatus status = server.admin().status();
-            List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-            for (MemberStatus member : status.members()) {
-                LeasedClients clients = member.clients();
-                Map<String, @Nullable Object> row = RecordPrinter.row(
-                        "member", member.member().name(),
-                        "address", member.member().address(),
-                        "role", member.role().name().toLowerCase(java.util.Locale.ROOT),
-                        "term", member.term(),
-                        "last", member.lastIndex(),
-                        "applied", member.appliedIndex(),
-                        "snapshot", member.snapshotIndex() < 0 ? null : member.snapshotIndex(),
-                        "caches", member.caches(),
-                        "entries", member.entries(),
-                        "clients", clients == null ? null : clients.leases(),
-                        "copies", clients == null ? null : clients.copies(),
-                        "drops", clients == null ? null : clients.drops(),
-                        "awaited", clients == null ? null : clients.waiting());
-                row.putAll(
-                        target.output().isJson()
-                                ? MemoryColumns.json(member.memory())
-                                : MemoryColumns.table(member.memory()));
-                row.put("problem", member.problem());
-                rows.add(row);
-            }
-            target.output()
-                    .printRecords(
-                            rows,
-                            "no members",
-                            RecordPrinter.row(
-                                    "cluster-id",
-                                    status.id(),
-                                    "feature-level",
-                                    featureLevel(status, target.output()),
-                                    "features-off",
-                                    featuresOff(status),
-                                    "memory-warning",
-                                    status.memoryWarning(),
-                                    "reported-by",
-                                    server.member().name()));
-            if (status.leader() == null) {
-                target.printError(String.valueOf(Health.of(status, null, null).lastError()));
-                return Main.FAILED;
-            }
-            return 0;
         }
     }
 
@@ -194,22 +131,6 @@ final class ClusterCommands {
             print("leader", server.admin().status().leaderName());
             return 0;
         }
-    }
-
-    /** Without a leader the member may not have replayed its log yet, so its level is only a lower bound. */
-    private static @Nullable Object featureLevel(ClusterStatus status, RecordPrinter output) {
-        if (status.leader() != null || status.featureLevel() >= FeatureLevel.LATEST) {
-            return status.featureLevel();
-        }
-        return output.isJson() ? null : "unknown without a leader (at least " + status.featureLevel() + ")";
-    }
-
-    /** Returns the disabled features with a hint, or null if there are none or the level is unknown. */
-    private static @Nullable String featuresOff(ClusterStatus status) {
-        List<String> off = FeatureLevel.disabledAt(status.featureLevel());
-        return off.isEmpty() || status.leader() == null
-                ? null
-                : String.join(", ", off) + " (run: concord upgrade finalize)";
     }
 
     @Command(

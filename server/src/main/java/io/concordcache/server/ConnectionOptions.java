@@ -1,5 +1,6 @@
 package io.concordcache.server;
 
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.raft.client.AdminClient;
 import io.concordcache.raft.shard.route.RoutingStore;
@@ -75,6 +76,13 @@ final class ConnectionOptions {
     /** Connects to one of the servers, which needs no quorum. */
     AdminClient connectToServer() {
         return AdminClient.connect(settings());
+    }
+
+    /** Connects to one of another shard's servers, with the same credentials. */
+    AdminClient connectToServer(List<Member> shardServers) {
+        ClientSettings home = settings();
+        return AdminClient.connect(
+                new ClientSettings(home.clusterName(), shardServers, home.tls(), home.token(), timeout, home.limits()));
     }
 
     private ClientSettings settings() {

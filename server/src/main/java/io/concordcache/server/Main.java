@@ -70,7 +70,7 @@ public final class Main extends ClusterCommands.CommandGroup {
     static CommandLine commandLine() {
         return new CommandLine(new Main())
                 .addSubcommand(ServerCommand.commandLine())
-                .addSubcommand(new ClusterCommands.Status())
+                .addSubcommand(new StatusCommand())
                 .addSubcommand(new CommandLine(new ClusterCommands.Members())
                         .addSubcommand(new ClusterCommands.MembersList())
                         .addSubcommand(new ClusterCommands.MembersAdd())

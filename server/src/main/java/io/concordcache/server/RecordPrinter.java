@@ -83,6 +83,10 @@ final class RecordPrinter {
         }
     }
 
+    void printBlankLine() {
+        out.println();
+    }
+
     private void table(List<Map<String, @Nullable Object>> rows) {
         List<String> names = List.copyOf(rows.get(0).keySet());
         List<List<String>> lines = new ArrayList<>();

@@ -200,20 +200,23 @@ final class TransferCommands {
         }
 
         private void send(RoutingStore store, CacheInfo cache, Map<Bytes, Command.Write> batch) {
+            String soFar = cache.definition().isPartitioned()
+                    ? " (at least " + imported + " entries were imported; a batch is atomic per shard only)"
+                    : soFar();
             try {
                 imported += new CacheUpdater(store, cache)
                         .writeAll(new Command.Batch(cache.id(), List.copyOf(batch.values()))).stream()
                                 .filter(Outcome::held)
                                 .count();
             } catch (KeyLockedException e) {
-                throw new KeyLockedException(e.getMessage() + soFar(), e);
+                throw new KeyLockedException(e.getMessage() + soFar, e);
             } catch (RequestRejectedException e) {
-                throw new RequestRejectedException(e.reason(), e.getMessage() + soFar());
+                throw new RequestRejectedException(e.reason(), e.getMessage() + soFar);
             } catch (StoreUnavailableException e) {
-                throw new StoreUnavailableException(e.getMessage() + soFar(), e);
+                throw new StoreUnavailableException(e.getMessage() + soFar, e);
             } catch (OutcomeUnknownException e) {
                 throw new OutcomeUnknownException(
-                        e.getMessage() + soFar() + "; the next " + batch.size() + " may or may not have been imported",
+                        e.getMessage() + soFar + "; the next " + batch.size() + " may or may not have been imported",
                         e);
             }
             batch.clear();

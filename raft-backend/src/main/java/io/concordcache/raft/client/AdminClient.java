@@ -1,5 +1,10 @@
 package io.concordcache.raft.client;
 
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.time.Duration;
 import io.concordcache.raft.log.RatisLogging;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberChannels;
@@ -22,6 +27,8 @@ public final class AdminClient implements AutoCloseable {
     private final @Nullable Tls tls;
     private final MemberChannels channels;
     private final Member member;
+    private final ServerPool server;
+    private final Duration operationTimeout;
     private final ClusterAdmin admin;
 
     /**
@@ -46,8 +53,9 @@ public final class AdminClient implements AutoCloseable {
             close();
             throw e;
         }
-        admin = new ClientAdmin(
-                new ServerPool(List.of(member), channels, () -> {}), channels, settings.operationTimeout());
+        server = new ServerPool(List.of(member), channels, () -> {});
+        operationTimeout = settings.operationTimeout();
+        admin = new ClientAdmin(server, channels, operationTimeout);
     }
 
     /** Returns the server, with the id that it reports and its configured address. */
@@ -58,6 +66,14 @@ public final class AdminClient implements AutoCloseable {
     /** Returns the cluster administration, as seen from that server. */
     public ClusterAdmin admin() {
         return admin;
+    }
+
+    /** Returns the shard state of that server's Raft group. Needs a quorum, and a release that supports shards. */
+    public ShardState shardState() {
+        if (server.send(new Request.Shard(), operationTimeout) instanceof Response.Shard shard) {
+            return shard.state();
+        }
+        throw new StoreUnavailableException("a member sent an unexpected response");
     }
 
     @Override

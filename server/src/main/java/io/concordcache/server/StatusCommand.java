@@ -1,0 +1,158 @@
+package io.concordcache.server;
+
+import io.concordcache.raft.client.AdminClient;
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.store.ClusterStatus;
+import io.concordcache.raft.store.ClusterStatus.MemberStatus;
+import io.concordcache.raft.store.Health;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreMetrics.LeasedClients;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+
+/** The {@code concord status} command. */
+@Command(
+        name = "status",
+        description = {
+            "Shows the leader and the progress of each member. Works without a quorum; exits with 1 if there is no leader.",
+            "On the home shard's servers it shows all shards, and exits with 1 if any has no leader.",
+            "clients: clients with a read lease from the member; copies: keys that their near caches may hold;"
+                    + " drops: invalidations sent; awaited: unacknowledged invalidations, which delay writes.",
+            "memory: estimated heap use and the budget, memory.max; data: the replicated data and its limit."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  concord status", "  concord status --servers a:7800,b:7800 --output json"})
+final class StatusCommand extends SingleServerCommand {
+    /**
+     * The status of one Raft group.
+     *
+     * @param summary the fields that its members share
+     * @param error why it cannot serve; null if it has a leader
+     */
+    private record Report(
+            List<Map<String, @Nullable Object>> members, Map<String, @Nullable Object> summary, @Nullable String error) {
+
+        Report of(Topology.Shard shard) {
+            Map<String, @Nullable Object> named = RecordPrinter.row("shard", shard.name());
+            named.putAll(summary);
+            return new Report(members, named, error == null ? null : "shard '" + shard.name() + "': " + error);
+        }
+    }
+
+    @Override
+    int run(AdminClient server) {
+        ClusterStatus status = server.admin().status();
+        List<Topology.Shard> shards = shards(server, status);
+        Report first = report(server, status);
+        List<Report> reports = new ArrayList<>(List.of(shards.size() > 1 ? first.of(shards.get(0)) : first));
+        shards.stream()
+                .filter(shard -> shard.id() != Topology.HOME && shard.state() != Topology.State.LOST)
+                .forEach(shard -> reports.add(report(shard).of(shard)));
+        printReports(reports);
+        int code = 0;
+        for (Report report : reports) {
+            if (report.error != null) {
+                target.printError(report.error);
+                code = Main.FAILED;
+            }
+        }
+        return code;
+    }
+
+    /** Returns no shards if the topology is unknown. */
+    private List<Topology.Shard> shards(AdminClient server, ClusterStatus status) {
+        if (status.leader() == null || status.featureLevel() < FeatureLevel.PARTITIONED_CACHES) {
+            return List.of();
+        }
+        try {
+            return server.shardState().identity().topology().shards();
+        } catch (StoreException e) {
+            target.printError("warning: added shards, if any, are not shown: " + e.getMessage());
+            return List.of();
+        }
+    }
+
+    private Report report(Topology.Shard shard) {
+        List<Member> servers = shard.servers().stream().map(Member::parse).toList();
+        try (AdminClient server = target.connectToServer(servers)) {
+            return report(server, server.admin().status());
+        } catch (StartException | StoreException e) {
+            List<Map<String, @Nullable Object>> rows = servers.stream()
+                    .map(server -> RecordPrinter.row("address", server.address(), "role", "unreachable"))
+                    .toList();
+            return new Report(rows, RecordPrinter.row(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Report report(AdminClient server, ClusterStatus status) {
+        return new Report(
+                status.members().stream().map(this::row).toList(),
+                RecordPrinter.row(
+                        "cluster-id", status.id(),
+                        "feature-level", featureLevel(status, target.output()),
+                        "features-off", featuresOff(status),
+                        "memory-warning", status.memoryWarning(),
+                        "reported-by", server.member().name()),
+                status.leader() == null ? String.valueOf(Health.of(status, null, null).lastError()) : null);
+    }
+
+    private Map<String, @Nullable Object> row(MemberStatus member) {
+        LeasedClients clients = member.clients();
+        Map<String, @Nullable Object> row = RecordPrinter.row(
+                "member", member.member().name(),
+                "address", member.member().address(),
+                "role", member.role().name().toLowerCase(Locale.ROOT),
+                "term", member.term(),
+                "last", member.lastIndex(),
+                "applied", member.appliedIndex(),
+                "snapshot", member.snapshotIndex() < 0 ? null : member.snapshotIndex(),
+                "caches", member.caches(),
+                "entries", member.entries(),
+                "clients", clients == null ? null : clients.leases(),
+                "copies", clients == null ? null : clients.copies(),
+                "drops", clients == null ? null : clients.drops(),
+                "awaited", clients == null ? null : clients.waiting());
+        row.putAll(target.output().isJson() ? MemoryColumns.json(member.memory()) : MemoryColumns.table(member.memory()));
+        row.put("problem", member.problem());
+        return row;
+    }
+
+    /** Prints one table per shard, or one JSON array. */
+    private void printReports(List<Report> reports) {
+        RecordPrinter output = target.output();
+        if (output.isJson()) {
+            reports.forEach(report -> report.members.forEach(row -> row.putAll(report.summary)));
+            output.printRecords(reports.stream().flatMap(report -> report.members.stream()).toList(), "no members");
+            return;
+        }
+        for (int i = 0; i < reports.size(); i++) {
+            if (i > 0) {
+                output.printBlankLine();
+            }
+            output.printRecords(reports.get(i).members, "no members", reports.get(i).summary);
+        }
+    }
+
+    /** Without a leader the member may not have replayed its log yet, so its level is only a lower bound. */
+    private static @Nullable Object featureLevel(ClusterStatus status, RecordPrinter output) {
+        if (status.leader() != null || status.featureLevel() >= FeatureLevel.LATEST) {
+            return status.featureLevel();
+        }
+        return output.isJson() ? null : "unknown without a leader (at least " + status.featureLevel() + ")";
+    }
+
+    /** Returns the disabled features with a hint, or null if there are none or the level is unknown. */
+    private static @Nullable String featuresOff(ClusterStatus status) {
+        List<String> off = FeatureLevel.disabledAt(status.featureLevel());
+        return off.isEmpty() || status.leader() == null
+                ? null
+                : String.join(", ", off) + " (run: concord upgrade finalize)";
+    }
+}
