@@ -1,5 +1,8 @@
 package io.concordcache.raft.backup;
 
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardIdentity;
+import java.io.UncheckedIOException;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
@@ -39,7 +42,7 @@ import java.util.zip.ZipException;
 /**
  * Takes, checks and restores backups. A backup is a point-in-time copy of all caches of a store in one file: a
  * {@link SnapshotCodec snapshot} with a format version and a SHA-256 checksum, compressed with gzip (RFC 1952). It
- * contains cache names and keys, never file paths.
+ * contains cache names and keys, never file paths. Partitioned caches are read afterwards, so they are consistent per key only.
  *
  * <p>All methods block. No argument may be null.
  */
@@ -90,7 +93,7 @@ public final class Backup {
      * durable when this method returns.
      *
      * @param progress receives the number of bytes written so far, before compression
-     * @throws BackupException if the file exists or cannot be written
+     * @throws BackupException if the file exists or cannot be written, or a partitioned cache cannot be read
      * @throws StoreException if the store cannot be read
      */
     public static Contents take(CacheStore store, Path file, LongConsumer progress) {
@@ -98,19 +101,44 @@ public final class Backup {
             throw new BackupException(file + " already exists; choose another name or remove it", null);
         }
         Path part = file.resolveSibling(file.getFileName() + ".part");
+        Path merged = file.resolveSibling(file.getFileName() + ".merged.part");
         try {
-            write(store, part, progress);
-            Contents contents = check(part);
-            move(part, file);
+            write(part, progress, store::copyTo);
+            Summary summary = new Summary();
+            SnapshotCodec.Origin origin = read(part, summary);
+            if (!summary.isOneShard) {
+                move(part, file);
+                return summary.contents(origin);
+            }
+            write(merged, progress, out -> merge(store, part, origin, out));
+            Contents contents = check(merged);
+            move(merged, file);
             return contents;
         } catch (IOException e) {
             throw new BackupException("the backup cannot be written to " + file + ": " + reason(e), e);
         } finally {
             deleteQuietly(part);
+            deleteQuietly(merged);
         }
     }
 
-    private static void write(CacheStore store, Path part, LongConsumer progress) throws IOException {
+    private static void merge(CacheStore store, Path home, SnapshotCodec.Origin origin, OutputStream out)
+            throws IOException {
+        // The codec writes record by record, which would call the compressor twice for each.
+        OutputStream buffered = new BufferedOutputStream(out, BUFFER);
+        try {
+            SnapshotCodec.writeBackup(origin, visitor -> read(home, new PartitionMerger(store, visitor)), buffered);
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        buffered.flush();
+    }
+
+    private interface SnapshotWriter {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    private static void write(Path part, LongConsumer progress, SnapshotWriter snapshot) throws IOException {
         Files.deleteIfExists(part); // removes a symbolic link, not its target
         try (FileChannel channel = FileChannel.open(
                 part,
@@ -118,7 +146,7 @@ public final class Backup {
                 PrivateFiles.fileAttributes(part))) {
             OutputStream buffered = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER);
             GZIPOutputStream zipped = new GZIPOutputStream(buffered, BUFFER);
-            store.copyTo(new ProgressOutputStream(zipped, progress));
+            snapshot.writeTo(new ProgressOutputStream(zipped, progress));
             zipped.finish();
             buffered.flush();
         }
@@ -171,29 +199,56 @@ public final class Backup {
 
     /** @param definitions receives the caches and their amendments */
     private static Contents check(Path file, List<CacheInfo> definitions) {
-        Map<Long, String> names = new HashMap<>();
-        Map<String, Long> entries = new HashMap<>();
-        SnapshotCodec.Origin origin = read(file, new BackupVisitor() {
-            @Override
-            public void cache(CacheInfo info) {
-                definitions.add(info);
-                if (Amendment.of(info.definition()) != null) {
-                    return;
-                }
-                names.put(info.id(), info.definition().name());
-                entries.put(info.definition().name(), 0L);
-            }
+        Summary summary = new Summary();
+        SnapshotCodec.Origin origin = read(file, summary);
+        if (summary.isOneShard) {
+            throw new BackupException(
+                    file + " is not a valid backup: it is a snapshot of one shard, and lacks the entries of partitioned caches",
+                    null);
+        }
+        definitions.addAll(summary.definitions);
+        return summary.contents(origin);
+    }
 
-            @Override
-            public void entry(long cacheId, Bytes key, Entry entry) {
-                String name = names.get(cacheId);
-                if (name == null) {
-                    throw new CorruptDataException("entry belongs to an unknown cache");
-                }
-                entries.merge(name, 1L, Long::sum);
+    /** Collects the caches of a snapshot and counts their entries. */
+    private static final class Summary extends BackupVisitor {
+        private final List<CacheInfo> definitions = new ArrayList<>();
+        private final Map<Long, String> names = new HashMap<>();
+        private final Map<String, Long> entries = new HashMap<>();
+        private boolean isOneShard;
+
+        Contents contents(SnapshotCodec.Origin origin) {
+            return new Contents(origin.cluster(), Stamp.millis(origin.lastStamp()), entries);
+        }
+
+        @Override
+        public void shard(ShardIdentity identity) {
+            isOneShard |= identity.isDataShard();
+        }
+
+        @Override
+        public void partition(long partitionId, Partition partition) {
+            isOneShard = true;
+        }
+
+        @Override
+        public void cache(CacheInfo info) {
+            definitions.add(info);
+            if (Amendment.of(info.definition()) != null) {
+                return;
             }
-        });
-        return new Contents(origin.cluster(), Stamp.millis(origin.lastStamp()), entries);
+            names.put(info.id(), info.definition().name());
+            entries.put(info.definition().name(), 0L);
+        }
+
+        @Override
+        public void entry(long cacheId, Bytes key, Entry entry) {
+            String name = names.get(cacheId);
+            if (name == null) {
+                throw new CorruptDataException("entry belongs to an unknown cache");
+            }
+            entries.merge(name, 1L, Long::sum);
+        }
     }
 
     /**

@@ -196,25 +196,33 @@ final class CacheRestorer extends BackupVisitor {
         }
     }
 
-    /** One locked key fails a whole batch, so the batch is bisected until only that key is retried. */
+    /** One locked key fails all writes of a batch on its shard, so those are bisected until only that key is retried. */
     private void write(List<Command.Write> writes, long deadlineNanos) {
         long id = writes.get(0).cacheId();
+        List<Command.Write> pending = writes;
         while (true) {
-            Outcome.Status status =
-                    store.executeAll(new Command.Batch(id, writes)).get(0).status();
-            if (status == Outcome.Status.NO_CACHE) {
-                throw new ConflictException(
-                        "the cache '" + namesInStore.get(id) + "' was destroyed during the restore");
+            List<Outcome> outcomes = store.executeAll(new Command.Batch(id, pending));
+            List<Command.Write> locked = new ArrayList<>();
+            for (int i = 0; i < outcomes.size(); i++) {
+                Outcome.Status status = outcomes.get(i).status();
+                if (status == Outcome.Status.NO_CACHE) {
+                    throw new ConflictException(
+                            "the cache '" + namesInStore.get(id) + "' was destroyed during the restore");
+                }
+                if (status == Outcome.Status.LOCKED) {
+                    locked.add(pending.get(i));
+                }
             }
-            if (status != Outcome.Status.LOCKED) {
-                entries += writes.size();
+            entries += pending.size() - locked.size();
+            if (locked.isEmpty()) {
                 return;
             }
-            if (writes.size() > 1) {
-                write(writes.subList(0, writes.size() / 2), deadlineNanos);
-                write(writes.subList(writes.size() / 2, writes.size()), deadlineNanos);
+            if (locked.size() > 1) {
+                write(locked.subList(0, locked.size() / 2), deadlineNanos);
+                write(locked.subList(locked.size() / 2, locked.size()), deadlineNanos);
                 return;
             }
+            pending = locked;
             if (System.nanoTime() - deadlineNanos > 0 || Thread.currentThread().isInterrupted()) {
                 throw new ConflictException(
                         "an application keeps a key of the cache '" + namesInStore.get(id) + "' locked");

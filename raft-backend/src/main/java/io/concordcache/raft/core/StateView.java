@@ -139,6 +139,11 @@ public final class StateView implements AutoCloseable {
         return level;
     }
 
+    /** Returns whether the state is that of an added shard, or has partitioned caches. */
+    public boolean isSharded() {
+        return identity.isDataShard() || !partitions.isEmpty();
+    }
+
     /** Returns the estimated heap, in bytes, of the entries that only this view retains. Thread-safe. */
     public long retainedBytes() {
         return retainedBytes.get();

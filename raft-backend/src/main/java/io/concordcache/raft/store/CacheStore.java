@@ -224,7 +224,7 @@ public interface CacheStore extends AutoCloseable {
     /**
      * Writes a point-in-time snapshot of all caches, no older than this call, in the format of
      * {@link io.concordcache.raft.wire.SnapshotCodec}. Not bounded by the operation timeout; fails if no data arrives
-     * for a minute.
+     * for a minute. It lacks the entries of partitioned caches, which {@code Backup.take} adds.
      *
      * @param out is not closed
      * @throws IOException if the stream fails

@@ -85,22 +85,39 @@ public final class SnapshotCodec {
 
     /** Writes and closes the view; returns the number of bytes. Does not close the stream. */
     public static long write(StateView view, String cluster, OutputStream out) throws IOException {
-        return write(view, cluster, view.level(), out);
+        return write(view, cluster, view.level(), true, out);
     }
 
     /**
-     * Like {@link #write(StateView, String, OutputStream)}, but always in version 1, which all releases read and which
-     * contains all entries.
+     * Like {@link #write(StateView, String, OutputStream)}, but in version 1, which all releases read and which
+     * contains all entries. A {@link StateView#isSharded sharded} state does not have all entries, so it keeps its version, which older
+     * releases refuse, and lists its partitions without their contents.
      */
     public static long writeBackup(StateView view, String cluster, OutputStream out) throws IOException {
-        return write(view, cluster, FeatureLevel.INITIAL, out);
+        return write(view, cluster, view.isSharded() ? view.level() : FeatureLevel.INITIAL, false, out);
     }
 
-    private static long write(StateView view, String cluster, int version, OutputStream out) throws IOException {
+    /** Supplies the records of a snapshot. */
+    public interface Source {
+        void visit(StateView.Visitor<IOException> visitor) throws IOException;
+    }
+
+    /** Writes a snapshot in version 1 from any source. Does not close the stream. */
+    public static void writeBackup(Origin origin, Source source, OutputStream out) throws IOException {
+        var unused = write(origin, source, FeatureLevel.INITIAL, false, out);
+    }
+
+    private static long write(StateView view, String cluster, int version, boolean withPartitions, OutputStream out)
+            throws IOException {
+        return write(new Origin(cluster, view.lastStamp()), view::drain, version, withPartitions, out);
+    }
+
+    private static long write(Origin origin, Source source, int version, boolean withPartitions, OutputStream out)
+            throws IOException {
         MessageDigest digest = sha256();
-        Writer writer = new Writer(new DigestOutputStream(out, digest), version);
-        writer.header(cluster, view.lastStamp());
-        view.drain(writer);
+        Writer writer = new Writer(new DigestOutputStream(out, digest), version, withPartitions);
+        writer.header(origin.cluster(), origin.lastStamp());
+        source.visit(writer);
         writer.end();
         out.write(digest.digest());
         return writer.written + DIGEST_LENGTH;
@@ -258,11 +275,13 @@ public final class SnapshotCodec {
     private static final class Writer implements StateView.Visitor<IOException> {
         private final OutputStream out;
         private final int version;
+        private final boolean withPartitions;
         private final ByteWriter length = new ByteWriter(10);
         private final ByteWriter content = new ByteWriter(1024);
         private long written;
 
-        Writer(OutputStream out, int version) {
+        Writer(OutputStream out, int version, boolean withPartitions) {
+            this.withPartitions = withPartitions;
             this.version = version;
             this.out = out;
         }
@@ -350,7 +369,7 @@ public final class SnapshotCodec {
             begin(Tag.PARTITION);
             content.writeLong(partitionId);
             ShardCodec.writePartition(content, partition);
-            flushFor(partitionId);
+            flush();
         }
 
         @Override
@@ -361,9 +380,9 @@ public final class SnapshotCodec {
             flushFor(partitionId);
         }
 
-        /** Writes a record of this cache, unless that is a partition and the format has none. */
+        /** Writes a record of this cache, unless that is a partition and their contents are omitted. */
         private void flushFor(long cacheId) throws IOException {
-            if (Partition.isPartitionId(cacheId) && version < FeatureLevel.PARTITIONED_CACHES) {
+            if (Partition.isPartitionId(cacheId) && !withPartitions) {
                 content.clear();
             } else {
                 flush();
