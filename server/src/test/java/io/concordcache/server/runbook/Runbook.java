@@ -22,6 +22,8 @@ final class Runbook {
             "Restarting",
             "Changing members",
             "Scaling automatically",
+            "Managing shards",
+            "Shard errors",
             "What a failure does",
             "When something is wrong");
 

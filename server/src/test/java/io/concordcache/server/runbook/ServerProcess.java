@@ -75,6 +75,11 @@ final class ServerProcess {
         this.options = options;
     }
 
+    /** Changes an option's value for the following starts. */
+    void replaceOption(String before, String after) {
+        options = options.stream().map(option -> option.equals(before) ? after : option).toList();
+    }
+
     void moveToNewAddress() {
         String old = address;
         address = FreePorts.address();
