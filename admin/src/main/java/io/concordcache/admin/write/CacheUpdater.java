@@ -62,6 +62,7 @@ public final class CacheUpdater {
         return switch (outcome.status()) {
             case HELD, FAILED -> outcome;
             case LOCKED -> throw new KeyLockedException();
+            case MOVED -> throw RequestRejectedException.partitioned(cache.definition().name());
             case NO_CACHE ->
                 throw new RequestRejectedException(
                         RequestRejectedException.Reason.NO_SUCH_CACHE,
