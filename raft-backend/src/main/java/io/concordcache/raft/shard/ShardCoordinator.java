@@ -142,7 +142,10 @@ public final class ShardCoordinator implements AutoCloseable {
                 limits = limits.after(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began), moved);
             }
             goesOn = moved || result.progress() == RebalanceRound.Progress.CHANGED;
-            problem = report(problem, result.problem());
+            // The cleanup after a failed move does not solve the problem that made it fail.
+            if (result.progress() != RebalanceRound.Progress.CHANGED || !result.problem().isEmpty()) {
+                problem = report(problem, result.problem());
+            }
         }
         if (isDone) {
             var unused = report(problem, "");
