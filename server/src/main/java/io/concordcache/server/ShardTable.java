@@ -24,9 +24,12 @@ final class ShardTable {
         this.view = view;
     }
 
-    /** Returns why the coordinator cannot make progress; empty if it can. */
+    /** Returns why the coordinator cannot make progress; empty if it can, or if it is done and has yet to clear the problem. */
     static String coordinatorProblem(ClusterView view) {
-        return Objects.requireNonNull(view.states().get(Topology.HOME)).identity().problem();
+        boolean isDone = view.topology().isSettled()
+                && view.isBalanced()
+                && view.reachable().equals(view.topology().shards());
+        return isDone ? "" : Objects.requireNonNull(view.states().get(Topology.HOME)).identity().problem();
     }
 
     void print(RecordPrinter output) {

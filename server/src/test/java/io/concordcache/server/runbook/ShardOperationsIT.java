@@ -115,6 +115,7 @@ class ShardOperationsIT extends ClusterFixture {
                 .contains(quoted("no progress"), "shard 's2'", "memory.max", "concord shards rebalance");
         assertThat(fail(home, "shards add s3 " + home.address())).contains(quoted("another change is in progress"));
         assertThat(count(home)).isEqualTo(ENTRIES);
+        assertThat(succeed(home, "shards list")).contains("memory.max");
 
         home.kill();
         small.kill();
