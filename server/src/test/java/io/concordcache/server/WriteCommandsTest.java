@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.admin.CacheText;
 import io.concordcache.admin.EntryText;
-import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
@@ -144,7 +144,7 @@ class WriteCommandsTest {
         List<CommandLine> parsed = Main.commandLine().parseArgs(arguments(line)).asCommandLineList();
         CacheCommand command = parsed.get(parsed.size() - 1).getCommand();
 
-        try (ClientStore client = command.target.connect()) {
+        try (RoutingStore client = command.target.connect()) {
             assertThatThrownBy(() -> command.run(client, cache))
                     .isInstanceOfSatisfying(
                             RequestRejectedException.class,
