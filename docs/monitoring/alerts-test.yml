@@ -100,3 +100,17 @@ tests:
         eval_time: 12m
         exp_samples:
           - {labels: '{alertname="ConcordFatalError", instance="a"}', value: 1}
+
+  - name: a rebalance is blocked, first briefly
+    interval: 1m
+    input_series:
+      - {series: 'concord_rebalance_blocked{job="home", instance="a", cluster="c"}', values: '0x4 1x2 0x6 1x14 0x10'}
+      - {series: 'concord_rebalance_blocked{job="home", instance="b", cluster="c"}', values: '0x4 1x2 0x6 1x14 0x10'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 7m}
+      - {expr: ALERTS, eval_time: 12m}
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="ConcordRebalanceBlocked", cluster="c"}', value: 1}
+      - {expr: ALERTS, eval_time: 35m}

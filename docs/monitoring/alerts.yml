@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. Scrape /metrics on each admin port with a token that has any role, in one job per cluster.
+# Alert rules for Prometheus. Scrape /metrics on each admin port with a token that has any role, in one job per cluster or shard.
 # A member that is down reports no metrics, so the availability rules also use the metric "up".
 groups:
   - name: concord
@@ -83,3 +83,10 @@ groups:
         annotations:
           summary: An Error has killed a Concord thread at {{ $labels.instance }}
           description: Restart the process. Its log and its health check name the thread and the error.
+      - alert: ConcordRebalanceBlocked
+        expr: max by (job, cluster) (concord_rebalance_blocked) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The shards of {{ $labels.cluster }} cannot be balanced
+          description: A shard is unreachable, is full, denies access or has lost data, or the clocks differ. "concord shards list" gives the reason.

@@ -8,6 +8,8 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.store.StoreObserver;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +40,12 @@ class MonitoringIT {
         try (AdminPortFixture port = AdminPortFixture.start(null)) {
             var made = port.store().execute(new Command.CreateCache(CacheDefinition.named("orders")));
             assertThat(made.held()).isTrue();
+            var partitioned = port.store()
+                    .execute(new Command.CreateCache(CacheDefinition.named("pages").withPartitioned(true)));
+            assertThat(partitioned.held()).isTrue();
+            Topology first = Topology.INITIAL.next(Topology.INITIAL.shards());
+            var home = port.store().execute(new Command.Sharding(new ShardCommand.SetTopology(first)));
+            assertThat(home.held()).isTrue();
             for (StoreObserver.Use use : StoreObserver.Use.values()) {
                 port.store().used("orders", use, 1_000_000);
             }

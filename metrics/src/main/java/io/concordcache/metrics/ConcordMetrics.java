@@ -3,10 +3,11 @@ package io.concordcache.metrics;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.EngineMetric;
-import io.concordcache.raft.store.StoreMetrics;
+import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.StoreMetrics.CacheMetrics;
 import io.concordcache.raft.store.StoreMetrics.MemberMetrics;
 import io.concordcache.raft.store.StoreMetrics.Stored;
+import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreObserver;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Exposes the metrics of a store, member or client, as Micrometer meters; {@code docs/admin.md} lists them. Obtain a
  * cache manager's store with {@code manager.unwrap(StoreHolder.class).store()}.
  *
- * <p>Members derive cache metrics from the log, so each reports the cluster-wide total: aggregate them with max, not
+ * <p>Members derive cache metrics from the log, so each reports the total of its shard: aggregate them with max, not
  * sum. The meters of a cache appear no later than the first scrape after its creation, and are removed with it.
  * Thread-safe; reading a meter sends no message.
  */
@@ -160,6 +161,8 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         private final Tags tags;
         private final List<Meter> own = new ArrayList<>();
         private final Map<String, List<Meter>> cacheMeters = new HashMap<>();
+        private final Map<String, List<Meter>> partitionMeters = new HashMap<>();
+        private final Map<ShardMetrics.Kind, List<Meter>> shardMeters = new EnumMap<>(ShardMetrics.Kind.class);
         private final Map<EngineKey, List<Meter>> engineMeters = new HashMap<>();
         private final Map<String, Map<StoreObserver.Use, Timer>> calls = new ConcurrentHashMap<>();
         private final CacheStore.Subscription observing;
@@ -405,6 +408,57 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             syncMeters(
                     cacheMeters, now.caches.keySet(), name -> bindCache(Objects.requireNonNull(now.caches.get(name))));
             syncMeters(engineMeters, now.engine.keySet(), this::bindEngine);
+            ShardMetrics sharding = now.metrics.sharding();
+            syncMeters(partitionMeters, sharding.partitions().keySet(), this::bindPartition);
+            syncMeters(
+                    shardMeters,
+                    Set.of(sharding.kind()),
+                    kind -> kind == ShardMetrics.Kind.HOME ? bindHomeShard() : List.of());
+        }
+
+        private List<Meter> bindHomeShard() {
+            return List.of(
+                    gauge(
+                            "concord.shards",
+                            "Number of shards, including the home shard",
+                            null,
+                            tags,
+                            () -> sample().metrics.sharding().shards()),
+                    gauge(
+                            "concord.rebalance.running",
+                            "1 while shards are being added, removed or repaired, or slots move at the home shard, else 0",
+                            null,
+                            tags,
+                            () -> sample().metrics.sharding().rebalancing() ? 1 : 0),
+                    gauge(
+                            "concord.rebalance.blocked",
+                            "1 while the shard coordinator reports a problem, else 0",
+                            null,
+                            tags,
+                            () -> sample().metrics.sharding().blocked() ? 1 : 0));
+        }
+
+        private List<Meter> bindPartition(String cache) {
+            Tags with = tags.and("cache", cache);
+            return List.of(
+                    gauge(
+                            "concord.cache.slots",
+                            "Hash slots of a partitioned cache that this shard owns",
+                            null,
+                            with,
+                            () -> partition(cache, ShardMetrics.PartitionMetrics::slots)),
+                    gauge(
+                            "concord.cache.moving",
+                            "1 while hash slots of a partitioned cache move to or from this shard, else 0",
+                            null,
+                            with,
+                            () -> partition(cache, of -> of.moving() ? 1 : 0)));
+        }
+
+        private double partition(String cache, ToDoubleFunction<ShardMetrics.PartitionMetrics> of) {
+            ShardMetrics.PartitionMetrics known =
+                    sample().metrics.sharding().partitions().get(cache);
+            return known == null ? Double.NaN : of.applyAsDouble(known);
         }
 
         private <K> void syncMeters(Map<K, List<Meter>> bound, Set<K> there, Function<K, List<Meter>> bind) {
@@ -510,6 +564,8 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             observing.close();
             own.forEach(registry::remove);
             cacheMeters.values().forEach(meters -> meters.forEach(registry::remove));
+            partitionMeters.values().forEach(meters -> meters.forEach(registry::remove));
+            shardMeters.values().forEach(meters -> meters.forEach(registry::remove));
             engineMeters.values().forEach(meters -> meters.forEach(registry::remove));
             calls.values().forEach(timers -> timers.values().forEach(registry::remove));
         }

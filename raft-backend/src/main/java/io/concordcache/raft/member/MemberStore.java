@@ -331,7 +331,8 @@ public final class MemberStore implements CacheStore {
         return new StoreMetrics(
                 memberMetrics(),
                 commitMetrics(),
-                latest().meters.caches(latest().replica.state()));
+                latest().meters.caches(latest().replica.state()),
+                latest().meters.sharding(latest().replica.state()));
     }
 
     @Override

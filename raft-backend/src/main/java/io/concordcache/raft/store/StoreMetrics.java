@@ -9,15 +9,22 @@ import org.jspecify.annotations.Nullable;
  * atomically.
  *
  * @param member the member in this JVM, null for a client
- * @param caches sorted by name
+ * @param caches sorted by name; of a partitioned cache, a member counts only its shard's partition
+ * @param sharding the member's part in a sharded cluster
  */
-public record StoreMetrics(@Nullable MemberMetrics member, CommitMetrics commit, List<CacheMetrics> caches) {
+public record StoreMetrics(
+        @Nullable MemberMetrics member, CommitMetrics commit, List<CacheMetrics> caches, ShardMetrics sharding) {
 
     /** The metrics of a store that collects none. */
     public static final StoreMetrics NONE = new StoreMetrics(null, new CommitMetrics(0, 0, 0), List.of());
 
     public StoreMetrics {
         caches = List.copyOf(caches);
+    }
+
+    /** Creates the metrics of a store that is no member of a shard. */
+    public StoreMetrics(@Nullable MemberMetrics member, CommitMetrics commit, List<CacheMetrics> caches) {
+        this(member, commit, caches, ShardMetrics.NONE);
     }
 
     /**

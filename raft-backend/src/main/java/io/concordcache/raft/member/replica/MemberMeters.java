@@ -3,11 +3,17 @@ package io.concordcache.raft.member.replica;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardIdentity;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.CacheUses;
+import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.StoreMetrics.CacheMetrics;
 import io.concordcache.raft.store.StoreMetrics.Stored;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -125,6 +131,30 @@ public final class MemberMeters {
             behindSince = now;
         }
         return Math.max(silentMillis, TimeUnit.NANOSECONDS.toMillis(now - behindSince));
+    }
+
+    public ShardMetrics sharding(CacheState state) {
+        ShardState local = state.shards().describe(0);
+        Map<String, ShardMetrics.PartitionMetrics> partitions = new HashMap<>();
+        for (ShardState.PartitionState each : local.partitions()) {
+            Partition partition = each.partition();
+            boolean moving = partition.outgoing() != null || partition.incoming() != null;
+            partitions.put(
+                    each.info().definition().name(),
+                    new ShardMetrics.PartitionMetrics(partition.owned().size(), moving));
+        }
+        ShardIdentity identity = local.identity();
+        if (identity.shardId() != Topology.HOME) {
+            ShardMetrics.Kind kind = identity.isDataShard() ? ShardMetrics.Kind.ADDED : ShardMetrics.Kind.NONE;
+            return new ShardMetrics(kind, 0, false, false, partitions);
+        }
+        Topology topology = identity.topology();
+        return new ShardMetrics(
+                ShardMetrics.Kind.HOME,
+                topology.shards().size(),
+                !topology.isSettled() || partitions.values().stream().anyMatch(ShardMetrics.PartitionMetrics::moving),
+                !identity.problem().isEmpty(),
+                partitions);
     }
 
     public List<CacheMetrics> caches(CacheState state) {
