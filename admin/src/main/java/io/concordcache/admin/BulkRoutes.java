@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The routes that read or write several entries of one cache atomically. */
+/** The routes that read or write several entries of one cache, atomically on each shard. */
 final class BulkRoutes {
     private static final int MAX_KEYS = 10_000;
     /** Limits a response, with its in-memory copies, to a quarter of the heap. */

@@ -10,6 +10,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Role;
+import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
@@ -51,6 +52,7 @@ final class CacheRoutes {
     static CacheInfo existing(CacheStore store, String name, ReadLevel level) {
         CacheInfo info = store.cache(name, level);
         if (info == null) {
+            ShardOverview.requireHome(store); // a 404 would read as a miss
             throw noCache(name);
         }
         return info;
@@ -64,19 +66,25 @@ final class CacheRoutes {
     private AdminResponse list(HttpRequest request) {
         Map<String, CacheMetrics> counted = metricsByCache();
         List<Map<String, @Nullable Object>> caches = new ArrayList<>();
-        for (CacheInfo info : store.caches()) {
-            String name = info.definition().name();
-            if (!request.caller().roles(name).isEmpty()) {
-                caches.add(toJson(request, info, counted.get(name)));
-            }
+        List<CacheInfo> visible = store.caches().stream()
+                .filter(info -> !request.caller().roles(info.definition().name()).isEmpty())
+                .toList();
+        ShardOverview shards = shardsOf(visible);
+        for (CacheInfo info : visible) {
+            caches.add(toJson(request, info, counted.get(info.definition().name()), shards));
         }
         return AdminResponse.json(Json.object("caches", caches));
     }
 
     private AdminResponse describe(HttpRequest request) {
         String name = request.path("cache");
-        return AdminResponse.json(
-                toJson(request, existing(store, name), metricsByCache().get(name)));
+        CacheInfo info = existing(store, name);
+        return AdminResponse.json(toJson(request, info, metricsByCache().get(name), shardsOf(List.of(info))));
+    }
+
+    /** Returns null, and contacts no shard, unless one of the caches is partitioned. */
+    private @Nullable ShardOverview shardsOf(List<CacheInfo> caches) {
+        return caches.stream().anyMatch(info -> info.definition().isPartitioned()) ? ShardOverview.read(store) : null;
     }
 
     private Map<String, CacheMetrics> metricsByCache() {
@@ -87,13 +95,15 @@ final class CacheRoutes {
         return limit == CacheDefinition.UNBOUNDED ? null : limit;
     }
 
-    private Map<String, @Nullable Object> toJson(HttpRequest request, CacheInfo info, @Nullable CacheMetrics counted) {
+    private Map<String, @Nullable Object> toJson(
+            HttpRequest request, CacheInfo info, @Nullable CacheMetrics counted, @Nullable ShardOverview shards) {
         CacheDefinition definition = info.definition();
         ExpiryRule expiry = definition.expiry();
         Map<String, @Nullable Object> shown = Json.object(
                 "name", definition.name(),
                 "created", Instant.ofEpochMilli(Stamp.millis(info.id())).toString(),
-                "entries", store.size(info.id()),
+                "partitioned", false,
+                "entries", null,
                 "maxEntries", bound(definition.maxEntries()),
                 "maxBytes", bound(definition.maxBytes()),
                 "expiry",
@@ -113,11 +123,19 @@ final class CacheRoutes {
             shown.put("evictions", stored.evictions());
             shown.put("expirations", stored.expirations());
         }
+        if (shards != null && shards.isPartitioned(info.id())) {
+            shown.put("partitioned", true);
+            shown.put("entries", shards.total(info.id(), ShardState.PartitionState::entries));
+            shown.put("bytes", shards.total(info.id(), ShardState.PartitionState::bytes));
+        } else {
+            shown.put("entries", store.size(info.id()));
+        }
         return shown;
     }
 
     private AdminResponse create(HttpRequest request) throws IOException {
-        JsonObject body = Json.object(request.jsonBody(), Set.of("name", "maxEntries", "maxBytes", "ttl"));
+        JsonObject body = Json.object(request.jsonBody(), Set.of("name", "maxEntries", "maxBytes", "ttl", "partitioned"));
+        Boolean partitioned = Json.bool(body, "partitioned");
         String ttl = Json.optionalString(body, "ttl");
         CacheDefinition given = CacheText.definition(
                 Json.string(body, "name"),
@@ -126,12 +144,15 @@ final class CacheRoutes {
                 ttl == null ? null : CacheText.duration(ttl));
         request.note(given.name());
         request.caller().require(needs -> needs.role(Role.ADMIN, given.name()));
-        CacheDefinition definition = CacheResolver.merge(given, store.serverDefinition(given.name()));
+        CacheDefinition configured = store.serverDefinition(given.name());
+        CacheDefinition definition = CacheResolver.merge(given, configured)
+                .withPartitioned(partitioned == null ? configured.isPartitioned() : partitioned);
         Outcome created = store.execute(new Command.CreateCache(definition));
         if (!created.held()) {
             throw ProblemException.of(409, "cache-exists", "cache '" + definition.name() + "' already exists");
         }
-        return AdminResponse.json(201, toJson(request, new CacheInfo(created.afterVersion(), definition), null));
+        CacheInfo info = new CacheInfo(created.afterVersion(), definition);
+        return AdminResponse.json(201, toJson(request, info, null, shardsOf(List.of(info))));
     }
 
     private AdminResponse delete(HttpRequest request) {

@@ -4,11 +4,12 @@ import com.google.gson.JsonObject;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Role;
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
+import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryUse;
+import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.StoreMetrics;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The routes for status, membership, leadership and health. */
+/** The routes for status, membership, shards, leadership and health. */
 final class ClusterRoutes {
     /** How long a health result is cached, since unauthenticated callers can request it. */
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -39,6 +40,7 @@ final class ClusterRoutes {
                 Route.any("/v1/me", ClusterRoutes::me),
                 Route.any("/v1/status", request -> status()),
                 Route.any("/v1/members", request -> members()),
+                Route.any("/v1/shards", request -> shards()),
                 Route.cluster("POST", "/v1/members", this::add),
                 Route.cluster("DELETE", "/v1/members/{member}", this::remove),
                 Route.cluster("POST", "/v1/leader", this::transfer),
@@ -103,7 +105,9 @@ final class ClusterRoutes {
 
     private AdminResponse status() {
         ClusterStatus status = store.admin().status();
-        StoreMetrics.MemberMetrics own = store.metrics().member();
+        StoreMetrics metrics = store.metrics();
+        StoreMetrics.MemberMetrics own = metrics.member();
+        ShardMetrics.Kind shard = metrics.sharding().kind();
         List<Map<String, @Nullable Object>> members = new ArrayList<>();
         for (MemberStatus member : status.members()) {
             StoreMetrics.LeasedClients clients = member.clients();
@@ -137,6 +141,8 @@ final class ClusterRoutes {
                 isLevelKnown ? FeatureLevel.disabledAt(status.featureLevel()) : List.of(),
                 "memoryWarning",
                 status.memoryWarning(),
+                "shard",
+                shard == ShardMetrics.Kind.NONE ? null : lower(shard),
                 "self",
                 own == null ? null : own.id(),
                 "leader",
@@ -180,6 +186,11 @@ final class ClusterRoutes {
                     "leads", member.member().id().equals(status.leader())));
         }
         return AdminResponse.json(Json.object("members", members));
+    }
+
+    private AdminResponse shards() {
+        ShardOverview.requireHome(store);
+        return AdminResponse.json(ShardOverview.read(store).toJson());
     }
 
     private AdminResponse add(HttpRequest request) throws IOException {

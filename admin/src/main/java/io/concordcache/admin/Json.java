@@ -119,6 +119,17 @@ final class Json {
         throw ProblemException.badRequest("the field '" + name + "' must be a whole number");
     }
 
+    static @Nullable Boolean bool(JsonObject object, String name) {
+        JsonElement value = object.get(name);
+        if (value == null || value.isJsonNull()) {
+            return null;
+        }
+        if (value.isJsonPrimitive() && value.getAsJsonPrimitive().isBoolean()) {
+            return value.getAsBoolean();
+        }
+        throw ProblemException.badRequest("the field '" + name + "' must be true or false");
+    }
+
     static List<JsonElement> list(JsonObject object, String name, int max) {
         JsonElement value = object.get(name);
         if (value == null || !value.isJsonArray()) {

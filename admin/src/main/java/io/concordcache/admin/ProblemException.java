@@ -49,24 +49,29 @@ final class ProblemException extends RuntimeException {
                 405, "wrong-method", "method not allowed; use " + allowed, Map.of("Allow", allowed));
     }
 
+    private static ProblemException unavailable(String detail) {
+        return new ProblemException(503, "unavailable", detail, Map.of("Retry-After", "1"));
+    }
+
     static ProblemException of(StoreException failure) {
         String detail = String.valueOf(failure.getMessage());
         if (failure instanceof OutcomeUnknownException) {
             return of(504, "outcome-unknown", detail);
         }
         if (!(failure instanceof RequestRejectedException rejected)) {
-            return new ProblemException(503, "unavailable", detail, Map.of("Retry-After", "1"));
+            return unavailable(detail);
         }
         String code = rejected.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');
         return switch (rejected.reason()) {
             case KEY_TOO_LARGE, VALUE_TOO_LARGE, BATCH_TOO_LARGE -> of(413, code, detail);
             case NO_SUCH_CACHE -> of(404, code, detail);
             case STORE_FULL -> of(507, code, detail);
-            case NO_CLUSTER, TOO_MANY_CACHES -> of(409, code, detail);
+            case NO_CLUSTER, TOO_MANY_CACHES, PARTITIONED -> of(409, code, detail);
             case UNAUTHENTICATED -> unauthenticated(detail);
             case FORBIDDEN -> of(403, code, detail);
             case NOT_UNDERSTOOD -> of(400, code, detail);
             case STORE_CLOSED -> of(503, code, detail);
+            case NOT_OWNER -> unavailable(detail);
         };
     }
 

@@ -291,6 +291,32 @@ function memberRow(member) {
     element('td', count(member.awaitedDrops), 'number wide'), element('td', member.problem, 'problem'), actions);
 }
 
+function shardRow(shard) {
+  const slots = count(shard.slots) + (shard.slots === shard.targetSlots ? '' : ' of ' + count(shard.targetSlots));
+  return row(
+    element('td', shard.name),
+    element('td', shard.state + (shard.reachable ? '' : ', unreachable'), shard.reachable ? '' : 'role-unreachable'),
+    element('td', shard.servers.join(', '), 'wide'), element('td', slots, 'number'), element('td', count(shard.entries), 'number'),
+    element('td', bytes(shard.bytes), 'number'), element('td', shard.problem, 'problem'));
+}
+
+/** @param view null in a cluster that never had added shards */
+function showShards(view) {
+  $('shards').hidden = !view || view.shards.length < 2;
+  if (!view) {
+    return;
+  }
+  fill($('shard-rows'), view.shards, shardRow);
+  banner($('shard-problem'), view.problem || '');
+  $('rebalance').hidden = !view.rebalancing;
+  $('rebalance-text').textContent = 'Rebalancing' + (view.slotsToMove ? ', ' + count(view.slotsToMove) + ' slots to move' : '');
+  if (view.progress === null) {
+    $('rebalance-bar').removeAttribute('value');
+  } else {
+    $('rebalance-bar').value = view.progress;
+  }
+}
+
 const entriesOf = new Map();
 function cacheRow(cache) {
   const reads = cache.hits + cache.misses;
@@ -304,10 +330,14 @@ function cacheRow(cache) {
   }
   const name = document.createElement('td');
   name.append(named(button(cache.name, 'link', () => browse(cache.name)), 'browse ' + cache.name));
+  if (cache.partitioned) {
+    name.append(' ', element('small', 'partitioned'));
+  }
   const actions = element('td', null, 'actions');
   if (cache.roles.includes('write')) {
     actions.append(named(button('Clear', 'danger', () => act(async () => {
-      if (await confirmed('Remove all ' + count(entriesOf.get(cache.name)) + ' entries of the cache ' + cache.name + '?')) {
+      const known = entriesOf.get(cache.name);
+      if (await confirmed('Remove all ' + (known === null ? '' : count(known) + ' ') + 'entries of the cache ' + cache.name + '?')) {
         await ask('DELETE', '/v1/caches/' + encodeURIComponent(cache.name) + '/entries');
       }
     })), 'clear ' + cache.name));
@@ -601,7 +631,12 @@ async function look() {
   $('state').classList.toggle('warn', health.healthy);
   banner($('state'), wrong);
   chart(await ask('GET', '/metrics'));
-  if (health.quorum) {
+  const isAddedShard = status.shard === 'added';
+  $('added-shard').hidden = !isAddedShard;
+  $('caches').hidden = isAddedShard;
+  $('entries').hidden = isAddedShard;
+  if (health.quorum && !isAddedShard) {
+    showShards(status.shard === 'home' ? await ask('GET', '/v1/shards') : null);
     const caches = (await ask('GET', '/v1/caches')).caches;
     fill($('cache-rows'), caches, cacheRow);
     cacheNames(caches);

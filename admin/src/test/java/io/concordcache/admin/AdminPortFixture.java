@@ -3,6 +3,7 @@ package io.concordcache.admin;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -76,6 +77,12 @@ final class AdminPortFixture implements AutoCloseable {
     static AdminPortFixture start(MemberStore store, @Nullable Path access) throws IOException {
         return new AdminPortFixture(
                 store, AdminServer.start(store, new AdminSettings(anyPort(), null, access, MAX_BODY)));
+    }
+
+    /** Opens the port over a router, as a server does. Closing it closes the member, but not the router. */
+    static AdminPortFixture start(MemberStore member, RoutingStore router, @Nullable Path access) {
+        return new AdminPortFixture(
+                member, AdminServer.start(router, new AdminSettings(anyPort(), null, access, MAX_BODY)));
     }
 
     static Path writeAccess(Path file) throws Exception {

@@ -30,6 +30,7 @@ class ArchitectureTest {
                     "io.concordcache.raft.core",
                     "io.concordcache.raft.log",
                     "io.concordcache.raft.marshal..",
+                    "io.concordcache.raft.shard..",
                     "io.concordcache.raft.store",
                     "io.concordcache.raft.tls");
 

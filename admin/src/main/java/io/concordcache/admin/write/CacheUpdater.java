@@ -9,6 +9,7 @@ import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.List;
 
 /**
@@ -32,7 +33,10 @@ public final class CacheUpdater {
         return checked(store.execute(withCurrentExpiry(new Command.Write(cache.id(), key, when, then))));
     }
 
-    /** Writes a batch of this cache atomically: one locked key refuses all of it. Returns an outcome for each write. */
+    /**
+     * Writes a batch of this cache atomically: one locked key refuses all of it, or in a partitioned cache all of that shard's part.
+     * Returns an outcome for each write.
+     */
     public List<Outcome> writeAll(Command.Batch batch) {
         if (batch.writes().isEmpty()) {
             return List.of();
@@ -62,6 +66,7 @@ public final class CacheUpdater {
         return switch (outcome.status()) {
             case HELD, FAILED -> outcome;
             case LOCKED -> throw new KeyLockedException();
+            case MOVED -> throw new StoreUnavailableException("not applied: the key is moving to another shard; retry");
             case NO_CACHE ->
                 throw new RequestRejectedException(
                         RequestRejectedException.Reason.NO_SUCH_CACHE,

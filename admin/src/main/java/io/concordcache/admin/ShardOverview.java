@@ -1,0 +1,154 @@
+package io.concordcache.admin;
+
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.shard.plan.ClusterView;
+import io.concordcache.raft.shard.plan.SlotPlacement;
+import io.concordcache.raft.shard.route.RoutingStore;
+import io.concordcache.raft.shard.route.ShardConnection;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.ShardMetrics;
+import io.concordcache.raft.store.StoreException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The states of all shards, read once for one request. A shard that does not respond makes figures unknown, and fails nothing. */
+final class ShardOverview {
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /** Only the member list is needed, so the members' answers are not awaited. */
+    private static final Duration STATUS_TIMEOUT = Duration.ofMillis(30);
+
+    private final CacheStore store;
+    private final ClusterView view;
+
+    private ShardOverview(CacheStore store, Map<Long, ShardState> states) {
+        this.store = store;
+        this.view = ClusterView.of(states);
+    }
+
+    /** Blocks for up to a second longer than a linearizable read of the home shard. */
+    static ShardOverview read(CacheStore store) {
+        return new ShardOverview(
+                store,
+                store instanceof RoutingStore router
+                        ? router.directory().readAll(TIMEOUT)
+                        : Map.of(Topology.HOME, store.shardState()));
+    }
+
+    /** Fails with 409 on an added shard, which knows neither the caches' names nor the other shards. */
+    static void requireHome(CacheStore store) {
+        if (store.metrics().sharding().kind() == ShardMetrics.Kind.ADDED) {
+            throw ProblemException.of(
+                    409, "partitioned", "this server belongs to an added shard; use an admin port of the home shard");
+        }
+    }
+
+    /** Returns whether the cache has partitions. Below the feature level of shards, the attribute has no effect. */
+    boolean isPartitioned(long cacheId) {
+        return view.partition(Topology.HOME, Partition.idOf(cacheId)) != null;
+    }
+
+    /** Returns a figure of a partitioned cache, summed over the shards; null unless all have responded. */
+    @Nullable
+    Long total(long cacheId, ToLongFunction<ShardState.PartitionState> figure) {
+        if (!isComplete()) {
+            return null;
+        }
+        return view.states().values().stream()
+                .flatMap(state -> state.partitions().stream())
+                .filter(partition -> partition.info().id() == Partition.idOf(cacheId))
+                .mapToLong(figure)
+                .sum();
+    }
+
+    private boolean isComplete() {
+        return view.reachable().size() == view.topology().shards().size();
+    }
+
+    Map<String, @Nullable Object> toJson() {
+        String problem = Objects.requireNonNull(view.states().get(Topology.HOME))
+                .identity()
+                .problem();
+        Long slotsToMove = isComplete() ? slotsToMove() : null;
+        return Json.object(
+                "shards", view.topology().shards().stream().map(this::toJson).toList(),
+                "rebalancing", !view.topology().isSettled() || (slotsToMove != null && slotsToMove > 0),
+                "slotsToMove", slotsToMove,
+                "progress", slotsToMove == null ? null : progress(slotsToMove),
+                "problem", problem.isEmpty() ? null : problem);
+    }
+
+    private Map<String, @Nullable Object> toJson(Topology.Shard shard) {
+        ShardState state = view.states().get(shard.id());
+        return Json.object(
+                "name", shard.name(),
+                "state", shard.state().name().toLowerCase(Locale.ROOT),
+                "servers", servers(shard),
+                "reachable", state != null,
+                "slots", sum(state, each -> each.partition().owned().size()),
+                "targetSlots", slotsOfAllCaches(view.placement().shareOf(shard.id())),
+                "entries", sum(state, ShardState.PartitionState::entries),
+                "bytes", sum(state, ShardState.PartitionState::bytes),
+                "problem", state == null ? whyUnreachable(shard) : null);
+    }
+
+    private List<String> servers(Topology.Shard shard) {
+        return shard.id() != Topology.HOME
+                ? shard.servers()
+                : store.admin().status(STATUS_TIMEOUT).members().stream()
+                        .map(each -> each.member().address())
+                        .toList();
+    }
+
+    private static @Nullable Long sum(@Nullable ShardState state, ToLongFunction<ShardState.PartitionState> figure) {
+        return state == null ? null : state.partitions().stream().mapToLong(figure).sum();
+    }
+
+    private String whyUnreachable(Topology.Shard shard) {
+        if (shard.state() == Topology.State.LOST) {
+            return "it is being removed without its data";
+        }
+        if (!(store instanceof RoutingStore router)) {
+            return "this admin port does not connect to other shards";
+        }
+        ShardConnection connection = router.directory().find(shard.id());
+        StoreException failure = connection == null ? null : connection.failure();
+        return failure == null ? "no response within " + TIMEOUT.toMillis() + " ms" : String.valueOf(failure.getMessage());
+    }
+
+    private long slotsOfAllCaches(SlotSet slots) {
+        return (long) slots.size() * view.caches().size();
+    }
+
+    /** Counts the slots that their final owner does not own yet. */
+    private long slotsToMove() {
+        long missing = 0;
+        for (ShardState.PartitionState cache : view.caches()) {
+            for (Topology.Shard shard : view.topology().shards()) {
+                SlotSet owned = view.owned(shard.id(), cache.info().id());
+                missing += view.placement().shareOf(shard.id()).minus(owned).size();
+            }
+        }
+        return missing;
+    }
+
+    /** Returns the part of the joining or leaving shards' slots that has moved; null if there are none. */
+    private @Nullable Double progress(long slotsToMove) {
+        List<Topology.Shard> shards = view.topology().shards();
+        SlotPlacement withAll = new SlotPlacement(view.topology()
+                .next(shards.stream().map(each -> each.in(Topology.State.ACTIVE)).toList()));
+        long planned = shards.stream()
+                .filter(each -> each.state() != Topology.State.ACTIVE)
+                .mapToLong(each -> slotsOfAllCaches(withAll.shareOf(each.id())))
+                .sum();
+        return planned == 0 ? null : Math.max(0, 1 - (double) slotsToMove / planned);
+    }
+}
