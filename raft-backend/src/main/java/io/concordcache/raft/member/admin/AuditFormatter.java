@@ -7,18 +7,25 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Describes administrative requests and commands for the audit log. */
 public final class AuditFormatter {
     private AuditFormatter() {}
 
-    /** An administrative action and the index of its command in a log entry. */
-    public record Action(int command, String description) {}
+    /**
+     * An administrative action and the index of its command in a log entry.
+     *
+     * @param conflict why the command fails, if its condition does not hold
+     */
+    public record Action(int command, String description, String conflict) {}
 
     /** Runs the action and writes its result to the audit log. */
     public static void runAudited(String who, String from, String what, Runnable action) {
@@ -62,19 +69,62 @@ public final class AuditFormatter {
         List<Action> found = List.of();
         for (int i = 0; i < commands.size(); i++) {
             Command command = commands.get(i);
-            String what = command instanceof Command.CreateCache create
-                    ? created(create.definition())
-                    : command instanceof Command.DestroyCache destroy
-                            ? destroyed(state, destroy.cacheId())
-                            : command instanceof Command.Clear clear
-                                    ? "clear cache " + name(state, clear.cacheId())
-                                    : null;
+            String what = describe(command, state);
             if (what != null) {
                 found = found.isEmpty() ? new ArrayList<>() : found;
-                found.add(new Action(i, what));
+                String conflict =
+                        command instanceof Command.Sharding ? "the shards have changed meanwhile" : "it already exists";
+                found.add(new Action(i, what, conflict));
             }
         }
         return found;
+    }
+
+    private static @Nullable String describe(Command command, CacheState state) {
+        if (command instanceof Command.CreateCache create) {
+            return created(create.definition());
+        } else if (command instanceof Command.DestroyCache destroy) {
+            return destroyed(state, destroy.cacheId());
+        } else if (command instanceof Command.Clear clear) {
+            return "clear cache " + name(state, clear.cacheId());
+        }
+        return command instanceof Command.Sharding sharding ? describeStep(sharding.step(), state) : null;
+    }
+
+    /** A move is logged once on each side: no entry leaves without a freeze, and none arrives without an activation. */
+    private static @Nullable String describeStep(ShardCommand step, CacheState state) {
+        if (step instanceof ShardCommand.SetTopology set) {
+            return describeTopology(set.topology());
+        } else if (step instanceof ShardCommand.ClearSlots clear) {
+            return "clear cache " + name(state, clear.partitionId()) + " on this shard";
+        } else if (step instanceof ShardCommand.Fence fence) {
+            boolean isClaimed = state.shards().identity().shardId() == fence.shardId();
+            return isClaimed ? null : "join a cluster as shard " + fence.shardId();
+        } else if (step instanceof ShardCommand.Leave) {
+            return "leave the cluster as a shard";
+        } else if (step instanceof ShardCommand.Freeze freeze) {
+            return "move slots of cache " + name(state, freeze.partitionId()) + " to shard " + freeze.target();
+        } else if (step instanceof ShardCommand.Activate activate) {
+            return "receive slots of cache " + name(state, activate.partitionId());
+        } else if (step instanceof ShardCommand.Repair repair) {
+            return "repair cache " + name(state, repair.partitionId()) + ": adopt "
+                    + repair.adopt().size() + " slots, discard " + repair.discard().size();
+        }
+        return null;
+    }
+
+    private static String describeTopology(Topology topology) {
+        List<String> shards = new ArrayList<>();
+        for (Topology.Shard shard : topology.shards()) {
+            shards.add(
+                    shard.id() == Topology.HOME
+                            ? shard.name()
+                            : shard.name() + " (" + shard.state().name().toLowerCase(Locale.ROOT) + ", id " + shard.id()
+                                    + ", " + shard.servers() + ")");
+        }
+        return "set the shards to " + String.join(", ", shards)
+                + (topology.repair() ? "; repair" : "")
+                + (topology.allowClockSkew() ? "; allow clock skew" : "");
     }
 
     private static String created(CacheDefinition definition) {
@@ -101,7 +151,7 @@ public final class AuditFormatter {
             case APPLIED, REPEATED ->
                 switch (applied.outcomes().get(action.command()).get(0).status()) {
                     case HELD -> "done";
-                    case FAILED -> "failed: it already exists";
+                    case FAILED -> "failed: " + action.conflict();
                     case LOCKED -> "failed: locked";
                     case MOVED -> "failed: on another shard";
                     case NO_CACHE -> "failed: there is no such cache";
