@@ -208,6 +208,9 @@ final class CacheData {
     /** Removes the entries of these hash slots. Listeners learn only of those that have expired. */
     void detach(SlotSet slots, long stamp, List<Change> changes) {
         for (int slot : slots.toArray()) {
+            if (slot(slot).isEmpty()) {
+                continue;
+            }
             for (Bytes key : new TreeSet<>(slot(slot).keySet())) {
                 Entry entry = unexpiredEntry(key, stamp, changes);
                 if (entry != null) {

@@ -57,7 +57,8 @@ public record Partition(
         if (earlier == null || (earlier.lastGain != lastGain && earlier.lastLoss != lastLoss)) {
             return SlotSet.NONE; // a slot may have left and returned
         }
-        return earlier.lastGain == lastGain ? owned : earlier.owned;
+        // A partition that was deleted and defined again has lost slots without a record of it.
+        return earlier.lastGain == lastGain ? owned : earlier.owned.intersection(owned);
     }
 
     /** Returns whether this shard may answer a read of the keys that began in an earlier state of this partition. */

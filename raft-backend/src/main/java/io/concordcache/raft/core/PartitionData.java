@@ -142,7 +142,10 @@ final class PartitionData {
         int first = after == null ? -1 : SlotSet.slotOf(after);
         long bytes = 0;
         for (int slot : slots.toArray()) {
-            SortedMap<Bytes, Entry> sorted = slot < first ? new TreeMap<>() : new TreeMap<>(cache.slot(slot));
+            if (slot < first || cache.slot(slot).isEmpty()) {
+                continue;
+            }
+            SortedMap<Bytes, Entry> sorted = new TreeMap<>(cache.slot(slot));
             for (Map.Entry<Bytes, Entry> each : sorted.entrySet()) {
                 if (after != null && slot == first && each.getKey().compareTo(after) <= 0) {
                     continue;

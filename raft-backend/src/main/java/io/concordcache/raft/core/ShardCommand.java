@@ -6,7 +6,8 @@ import java.util.List;
  * A step of the shard protocol, which enters the log as a {@link Command.Sharding}. See docs/adr/0039-shards.md.
  *
  * <p>A step with an epoch fails unless that is the shard's current one, so a coordinator that has {@link Fence fenced} a shard knows that
- * no delayed step of an earlier round will change it. Every step is idempotent within its epoch, except {@link BeginRound}.
+ * no delayed step of an earlier round will change it. Steps are idempotent within their epoch, except {@link BeginRound} and
+ * {@link Freeze}, which rely on the session's deduplication: a second freeze would hide the writes since a thaw.
  */
 public sealed interface ShardCommand {
     /** Applies this step. Called by the state machine. */
@@ -52,8 +53,8 @@ public sealed interface ShardCommand {
     }
 
     /**
-     * Raises a shard's epoch and thaws its frozen slots. Claims the group if it is unclaimed and has no caches; fails if it belongs to
-     * another cluster or has a newer epoch.
+     * Raises a shard's epoch and thaws its frozen slots. Claims the group if it is unclaimed and has no caches, or has an older
+     * id in this cluster and no slots; fails if it belongs to another cluster or has a newer epoch.
      */
     record Fence(long homeId, long shardId, long epoch) implements ShardCommand {
         @Override

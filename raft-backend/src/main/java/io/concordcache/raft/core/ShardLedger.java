@@ -148,7 +148,9 @@ public final class ShardLedger {
             return HELD;
         }
         boolean isFree = now.shardId() == ShardIdentity.UNCLAIMED && state.count() == 0;
-        if (!(isClaimed || isFree) || (isSameCluster && fence.epoch() <= now.epoch())) {
+        // A late fence of a cancelled addition may have claimed the group under its previous id.
+        boolean isAddedAgain = isSameCluster && now.isDataShard() && now.shardId() < fence.shardId() && isVacant();
+        if (!(isClaimed || isFree || isAddedAgain) || (isSameCluster && fence.epoch() <= now.epoch())) {
             return FAILED;
         }
         enter(new ShardIdentity(fence.homeId(), fence.shardId(), fence.epoch(), Topology.INITIAL, ""));
@@ -162,9 +164,7 @@ public final class ShardLedger {
 
     Outcome leave(long epoch, long stamp, List<Change> changes) {
         ShardIdentity now = identity;
-        if (!now.isDataShard()
-                || now.epoch() != epoch
-                || !all().stream().map(PartitionData::partition).allMatch(ShardLedger::isVacant)) {
+        if (!now.isDataShard() || now.epoch() != epoch || !isVacant()) {
             return FAILED;
         }
         List.copyOf(partitions.keySet()).forEach(id -> state.destroy(id, stamp, changes));
@@ -172,8 +172,10 @@ public final class ShardLedger {
         return HELD;
     }
 
-    private static boolean isVacant(Partition partition) {
-        return partition.owned().isEmpty() && partition.outgoing() == null && partition.incoming() == null;
+    private boolean isVacant() {
+        return all().stream()
+                .map(PartitionData::partition)
+                .allMatch(each -> each.owned().isEmpty() && each.outgoing() == null && each.incoming() == null);
     }
 
     Outcome define(ShardCommand.Define define) {

@@ -2,7 +2,6 @@ package io.concordcache.raft.core;
 
 import java.util.BitSet;
 import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable set of hash slots. Each key of a partitioned cache belongs to one slot, and slots move between shards. */
@@ -27,7 +26,11 @@ public final class SlotSet {
     /** Returns the slots that pass the test. */
     public static SlotSet where(IntPredicate test) {
         BitSet bits = new BitSet(SLOTS);
-        IntStream.range(0, SLOTS).filter(test).forEach(bits::set);
+        for (int slot = 0; slot < SLOTS; slot++) {
+            if (test.test(slot)) {
+                bits.set(slot);
+            }
+        }
         return new SlotSet(bits);
     }
 

@@ -7,6 +7,8 @@ import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Topology;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -113,7 +115,7 @@ public final class RebalanceRound {
         if (view.isBalanced()) {
             return settle(view, mover, epoch);
         }
-        return mayMove.test(view.topology()) ? moveNext(view, mover) : Progress.NONE;
+        return mayMove.test(view.topology()) ? moveNext(view, mover, epoch) : Progress.NONE;
     }
 
     private boolean synchronizeDefinitions(ClusterView view, SlotMover mover, long epoch) {
@@ -136,9 +138,8 @@ public final class RebalanceRound {
 
     private record Move(long partitionId, Topology.Shard source, Topology.Shard target, SlotSet slots) {}
 
-    /** Chooses the largest backlog, so that all sources shrink evenly and new caches spread first. */
-    private Progress moveNext(ClusterView view, SlotMover mover) {
-        Move next = null;
+    private Progress moveNext(ClusterView view, SlotMover mover, long epoch) {
+        List<Move> possible = new ArrayList<>();
         for (ShardState.PartitionState cache : view.caches()) {
             long id = cache.info().id();
             if (!view.contested(id).isEmpty() || (hasAllStates(view) && !view.ownerless(id).isEmpty())) {
@@ -150,18 +151,19 @@ public final class RebalanceRound {
                 for (Topology.Shard target : view.reachable()) {
                     SlotSet slots = view.owned(source.id(), id).intersection(view.placement().shareOf(target.id()));
                     if (source.id() != target.id()
-                            && slots.size() > (next == null ? 0 : next.slots.size())
+                            && !slots.isEmpty()
                             && view.isIdle(source.id(), id)
                             && view.isIdle(target.id(), id)
                             && clocksAgree(view, source, target)) {
-                        next = new Move(id, source, target, slots);
+                        possible.add(new Move(id, source, target, slots));
                     }
                 }
             }
         }
-        if (next == null) {
+        if (possible.isEmpty()) {
             return Progress.NONE;
         }
+        Move next = choose(possible, view, epoch);
         try {
             mover.move(next.partitionId, next.source, next.target, next.slots, limits);
             return Progress.MOVED;
@@ -169,6 +171,17 @@ public final class RebalanceRound {
             problems.add(String.valueOf(e.getMessage()));
             return Progress.MOVE_FAILED;
         }
+    }
+
+    /**
+     * Chooses the largest backlog, so that all sources shrink evenly and new caches spread first. After a reported problem, such as a full
+     * target, it chooses pseudo-randomly, so that one failing move does not block the others.
+     */
+    private static Move choose(List<Move> possible, ClusterView view, long epoch) {
+        if (Objects.requireNonNull(view.states().get(Topology.HOME)).identity().problem().isEmpty()) {
+            return Collections.max(possible, Comparator.comparingInt(move -> move.slots.size()));
+        }
+        return possible.get(Math.floorMod((epoch * 0x9e3779b97f4a7c15L) >>> 32, possible.size()));
     }
 
     private boolean clocksAgree(ClusterView view, Topology.Shard source, Topology.Shard target) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The calls that a {@link RebalanceRound} makes to the shards. Each blocks, and may throw a {@link StoreException}. */
 public interface ShardPort {
-    /** Applies a command. After an exception it may still be applied, at any later time. */
+    /** Applies a command at most once. After an exception it may still be applied, at any later time. */
     Outcome execute(Topology.Shard shard, Command command);
 
     /** See {@link CacheStore#shardState}. */

@@ -109,6 +109,8 @@ final class SlotMover {
                 if (target != null && staged != null && staged.move() == outgoing.move()) {
                     commit(partitionId, outgoing.move(), shard, target);
                 } else {
+                    // If the target lost the slots, a repair may recreate them next, and no lease on the source may serve them then.
+                    require(shard, new ShardCommand.Release(epoch, partitionId, outgoing.move()));
                     require(shard, new ShardCommand.EndMove(epoch, partitionId, outgoing.move()));
                 }
                 return true;

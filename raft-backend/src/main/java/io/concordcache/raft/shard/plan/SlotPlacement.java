@@ -10,7 +10,6 @@ import java.util.Map;
  * moves only its own slots.
  */
 public final class SlotPlacement {
-    private final long[] owners = new long[SlotSet.SLOTS];
     private final Map<Long, SlotSet> shares = new HashMap<>();
 
     /** Places the slots on the staying shards of a topology. */
@@ -19,9 +18,13 @@ public final class SlotPlacement {
                 .filter(Topology.Shard::isStaying)
                 .mapToLong(Topology.Shard::id)
                 .toArray();
+        long[] owners = new long[SlotSet.SLOTS];
         for (int slot = 0; slot < SlotSet.SLOTS; slot++) {
+            long highest = Long.MIN_VALUE;
             for (long shard : staying) {
-                if (weight(shard, slot) > weight(owners[slot], slot)) {
+                long weight = weight(shard, slot);
+                if (weight > highest) {
+                    highest = weight;
                     owners[slot] = shard;
                 }
             }

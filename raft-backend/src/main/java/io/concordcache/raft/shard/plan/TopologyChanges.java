@@ -30,6 +30,12 @@ public final class TopologyChanges {
             return with(now, known.in(Topology.State.JOINING));
         }
         requireSettled(now);
+        for (Topology.Shard other : now.shards()) {
+            if (!Collections.disjoint(other.servers(), servers)) {
+                throw refused("the shard '" + name + "' was not added: the servers " + servers + " are already the shard '"
+                        + other.name() + "' of this cluster");
+            }
+        }
         List<Topology.Shard> shards = new ArrayList<>(now.shards());
         shards.add(new Topology.Shard(now.version() + 1, name, servers, Topology.State.JOINING));
         return now.next(shards);
@@ -49,7 +55,11 @@ public final class TopologyChanges {
 
     /** Removes a shard that is gone for good; its slots begin empty. */
     public static Topology abandon(Topology now, String name) {
-        Topology next = with(now, removable(now, name).in(Topology.State.LOST));
+        Topology.Shard shard = removable(now, name);
+        if (shard.state() == Topology.State.LOST) {
+            return now;
+        }
+        Topology next = with(now, shard.in(Topology.State.LOST));
         return new Topology(next.version(), next.shards(), true, next.allowClockSkew());
     }
 
