@@ -35,7 +35,7 @@ final class ConcordAccess implements CacheAccess {
     /** Returns whether the cache's store is available; false for a cache of another provider. */
     static boolean isAvailable(Cache<?, ?> cache) {
         return cache instanceof ConcordCache
-                && cache.getCacheManager().unwrap(StoreHolder.class).store().outage() == null;
+                && !cache.getCacheManager().unwrap(StoreHolder.class).store().isDegraded();
     }
 
     static void declareValueType(Cache<?, ?> cache, Type type) {

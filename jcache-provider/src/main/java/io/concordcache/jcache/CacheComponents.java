@@ -62,6 +62,7 @@ final class CacheComponents<K, V> {
     final ProcessorPath<K, V> processors;
     final EventDispatcher<K, V> events;
     final CacheStatistics statistics;
+    final boolean isPartitioned;
 
     private final ConcordCacheManager manager;
     private final String name;
@@ -104,6 +105,8 @@ final class CacheComponents<K, V> {
                 : new NearBounds(nearEntries, settings.near().maxStaleness());
         client = new CacheClient(store, cacheId, name, readLevel, nearBounds, this::closeSoon);
         binding = MarshallerSelector.binding(name, configuration, manager).of(client);
+        binding.applyDefinition(info.definition());
+        isPartitioned = info.definition().isPartitioned();
         near = nearEntries == 0
                 ? null
                 : new NearCache<>(

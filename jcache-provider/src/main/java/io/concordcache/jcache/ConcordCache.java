@@ -17,6 +17,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.ReadLevel;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -115,6 +116,21 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         deferred.flush(name);
     }
 
+    /** As {@link #checkOpen()}, but invalidations that wait for another shard than the key's do not fail the call. */
+    private void checkOpen(@Nullable K key) {
+        open.checkOpen();
+        if (deferred.hasPending()) {
+            deferred.flush(name, Collections.singleton(key));
+        }
+    }
+
+    private void checkOpenForAll(@Nullable Set<? extends K> keys) {
+        open.checkOpen();
+        if (keys != null) {
+            deferred.flush(name, keys);
+        }
+    }
+
     // Reading
 
     @Override
@@ -131,7 +147,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     @Nullable
     V read(K key, @Nullable ReadLevel level) {
-        checkOpen();
+        checkOpen(key);
         long started = statistics.start();
         V value = reads.find(key, level, open.refreshByLoader);
         recordReads(value == null ? 0 : 1, value == null ? 1 : 0, started);
@@ -143,7 +159,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     /** Returns the value from the near cache and counts a hit, or returns null without side effects. */
     @Nullable
     V readNear(K key, @Nullable ReadLevel level) {
-        checkOpen();
+        checkOpen(key);
         long started = statistics.start();
         V value = reads.near(key, level, open.refreshByLoader);
         if (value != null) {
@@ -154,7 +170,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     @Override
     public Map<K, V> getAll(Set<? extends K> keys) {
-        checkOpen();
+        checkOpenForAll(keys);
         Objects.requireNonNull(keys, "the set of keys is null");
         long started = statistics.start();
         ReadPath.FoundAll<K, V> found = reads.getAll(keys, open.refreshByLoader);
@@ -167,7 +183,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     @Override
     public boolean containsKey(K key) {
-        checkOpen();
+        checkOpen(key);
         return reads.contains(key);
     }
 
@@ -230,7 +246,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     @Override
     public void put(K key, V value) {
-        checkOpen();
+        checkOpen(key);
         long started = statistics.start();
         count(events.awaitingListeners(key, () -> writes.put(key, value, Returning.NOTHING)), started);
     }
@@ -259,7 +275,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     @Override
     @SuppressWarnings("NullAway") // the interface specifies null for no value
     public V getAndPut(K key, V value) {
-        checkOpen();
+        checkOpen(key);
         long started = statistics.start();
         WriteResult written = events.awaitingListeners(key, () -> writes.put(key, value, Returning.VALUE_BEFORE));
         V before = previousValue(written);
@@ -270,7 +286,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     @Override
     public void putAll(Map<? extends K, ? extends V> map) {
-        checkOpen();
+        checkOpenForAll(map == null ? null : map.keySet());
         Objects.requireNonNull(map, "the map is null");
         long started = statistics.start();
         int stored = events.awaitingListeners(null, () -> writes.putAll(map));
@@ -279,7 +295,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     @Override
     public boolean putIfAbsent(K key, V value) {
-        checkOpen();
+        checkOpen(key);
         long started = statistics.start();
         WriteResult written = events.awaitingListeners(key, () -> writes.putIfAbsent(key, value));
         countRead(written, started);
@@ -289,7 +305,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     @Override
     public boolean remove(K key) {
-        checkOpen();
+        checkOpen(key);
         long started = statistics.start();
         WriteResult written = events.awaitingListeners(key, () -> writes.remove(key, Returning.NOTHING));
         statistics.removed(written.existed() ? 1 : 0, started);
@@ -298,7 +314,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     @Override
     public boolean remove(K key, V oldValue) {
-        checkOpen();
+        checkOpen(key);
         long started = statistics.start();
         WriteResult written = events.awaitingListeners(key, () -> writes.remove(key, oldValue));
         countRead(written, started);
@@ -309,7 +325,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     @Override
     @SuppressWarnings("NullAway") // the interface specifies null for no value
     public V getAndRemove(K key) {
-        checkOpen();
+        checkOpen(key);
         long started = statistics.start();
         WriteResult written = events.awaitingListeners(key, () -> writes.remove(key, Returning.VALUE_BEFORE));
         V before = previousValue(written);
@@ -320,7 +336,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     @Override
     public boolean replace(K key, V oldValue, V newValue) {
-        checkOpen();
+        checkOpen(key);
         long started = statistics.start();
         WriteResult written = events.awaitingListeners(key, () -> writes.replace(key, oldValue, newValue));
         countRead(written, started);
@@ -340,7 +356,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     }
 
     private WriteResult replaced(K key, V value, Returning returning) {
-        checkOpen();
+        checkOpen(key);
         long started = statistics.start();
         WriteResult written = events.awaitingListeners(key, () -> writes.replace(key, value, returning));
         countRead(written, started);
@@ -350,7 +366,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     @Override
     public void removeAll(Set<? extends K> keys) {
-        checkOpen();
+        checkOpenForAll(keys);
         Objects.requireNonNull(keys, "the set of keys is null");
         long started = statistics.start();
         int removed = events.awaitingListeners(null, () -> writes.removeAll(keys));
@@ -381,7 +397,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     @Override
     @SuppressWarnings("NullAway") // the processor's result may be null
     public <T> T invoke(K key, EntryProcessor<K, V, T> entryProcessor, Object... arguments) {
-        checkOpen();
+        checkOpen(key);
         Objects.requireNonNull(key, "the key is null");
         Objects.requireNonNull(entryProcessor, "the entry processor is null");
         long started = statistics.start();
@@ -398,7 +414,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     @Override
     public <T> Map<K, EntryProcessorResult<T>> invokeAll(
             Set<? extends K> keys, EntryProcessor<K, V, T> entryProcessor, Object... arguments) {
-        checkOpen();
+        checkOpenForAll(keys);
         Objects.requireNonNull(keys, "the set of keys is null");
         Objects.requireNonNull(entryProcessor, "the entry processor is null");
         for (K key : keys) {
@@ -464,7 +480,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
      *     for the same load
      */
     public @Nullable V get(K key, Function<? super K, ? extends @Nullable V> loader) {
-        checkOpen();
+        checkOpen(key);
         Objects.requireNonNull(loader, "the loader is null");
         long started = statistics.start();
         V value = reads.find(key, null, open.refresher == null ? null : open.refresher.with(loader));
@@ -516,7 +532,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
      * @param sourceAge as for {@link #beginLoad(Object, Duration)}; zero for an up-to-date source
      */
     public Load<V> beginReload(K key, Duration sourceAge) {
-        checkOpen();
+        checkOpen(key);
         Bytes bytes = binding.key(key);
         long stamp = open.client.backdated(open.loads.fence(List.of(bytes)), sourceAge);
         return load(key, bytes, stamp, value -> open.loads.replace(Map.of(bytes, value), stamp) > 0);
@@ -537,7 +553,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     /** Counts as a put. */
     boolean storeLoaded(K key, Supplier<Boolean> store) {
-        checkOpen();
+        checkOpen(key);
         long started = statistics.start();
         boolean isStored = events.awaitingListeners(key, () -> Objects.equals(CacheClient.unlessFull(store), true));
         statistics.put(isStored ? 1 : 0, started);
@@ -549,7 +565,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
      * other means.
      */
     public boolean invalidate(K key) {
-        checkOpen();
+        checkOpen(key);
         long started = statistics.start();
         boolean existed = events.awaitingListeners(key, () -> writes.invalidate(key));
         statistics.removed(existed ? 1 : 0, started);
@@ -570,7 +586,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
      * @throws IllegalArgumentException if {@code timeToLive} is negative
      */
     public void put(K key, V value, Duration timeToLive) {
-        checkOpen();
+        checkOpen(key);
         long started = statistics.start();
         Expiry ttl = toExpiry(timeToLive);
         count(events.awaitingListeners(key, () -> writes.put(key, value, ttl)), started);
@@ -584,7 +600,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
      * @throws IllegalArgumentException if {@code timeToLive} is negative
      */
     public boolean touch(K key, Duration timeToLive) {
-        checkOpen();
+        checkOpen(key);
         Expiry ttl = toExpiry(timeToLive);
         return events.awaitingListeners(key, () -> writes.touch(key, ttl)).applied();
     }
@@ -601,7 +617,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     /** Returns the remaining TTL of an entry: {@link #ETERNAL} if it never expires, empty if there is no entry. */
     public Optional<Duration> remainingTtl(K key) {
-        checkOpen();
+        checkOpen(key);
         io.concordcache.raft.core.Entry entry = reads.peek(key);
         if (entry == null) {
             return Optional.empty();
@@ -616,7 +632,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
      * Returns the value with its version, or empty if there is none. Does not call the loader or count as an access.
      */
     public Optional<Versioned<V>> getVersioned(K key) {
-        checkOpen();
+        checkOpen(key);
         io.concordcache.raft.core.Entry entry = reads.peek(key);
         V value = entry == null ? null : binding.readValue(entry.value());
         return entry == null || value == null ? Optional.empty() : Optional.of(new Versioned<>(value, entry.version()));
@@ -637,7 +653,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
      * @return false if the entry is absent or has another version
      */
     public boolean replace(K key, long version, V value) {
-        checkOpen();
+        checkOpen(key);
         long started = statistics.start();
         WriteResult written = events.awaitingListeners(key, () -> writes.replace(key, version, value));
         count(written, started);

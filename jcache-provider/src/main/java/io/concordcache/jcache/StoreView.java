@@ -6,6 +6,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.ChangeListener;
@@ -287,6 +288,21 @@ final class StoreView implements CacheStore {
     @Override
     public @Nullable String outage() {
         return store.outage();
+    }
+
+    @Override
+    public boolean isDegraded() {
+        return store.isDegraded();
+    }
+
+    @Override
+    public List<SlotSet> slotsByShard(long cacheId) {
+        return store.slotsByShard(recreator.id());
+    }
+
+    @Override
+    public Outcome clearSlots(long cacheId, SlotSet slots) {
+        return store.clearSlots(recreator.id(), slots);
     }
 
     @Override

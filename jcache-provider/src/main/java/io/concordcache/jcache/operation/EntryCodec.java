@@ -2,6 +2,8 @@ package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
@@ -90,6 +92,21 @@ public final class EntryCodec<K, V> {
         return locate(forms(key));
     }
 
+    /** Returns the hash slot of a key's canonical encoding, which equal keys share. Does not block. */
+    public int slotOf(Object key) {
+        check(key, keyType, "key");
+        byte[] bytes = marshal(keyMarshaller, key, "key").unwrap();
+        boolean mayBeLegacy = keyMarshaller instanceof KeyMarshaller keys && !keys.isCanonical();
+        return SlotSet.slotOf(Bytes.wrap(mayBeLegacy ? ((KeyMarshaller) keyMarshaller).canonical(bytes) : bytes));
+    }
+
+    /** Adapts the lookup of keys to the cache's definition. */
+    public void applyDefinition(CacheDefinition definition) {
+        if (names != null) {
+            names.applyDefinition(definition);
+        }
+    }
+
     /**
      * The encodings that can be derived from a key.
      *
@@ -117,7 +134,7 @@ public final class EntryCodec<K, V> {
         Bytes stored = Bytes.wrap(all.stored());
         return new KeyForms(
                 stored,
-                all.isUnique()
+                all.isUnique() || (hasCanonicalKeys() && Objects.requireNonNull(names).skipsDerivedNames())
                         ? List.of(stored)
                         : all.all().stream().map(Bytes::wrap).toList());
     }

@@ -49,6 +49,7 @@ public final class LegacyKeyResolver {
 
     private volatile boolean anyMet;
     private volatile boolean rareAreMet;
+    private volatile boolean skipsDerivedNames;
 
     LegacyKeyResolver(CacheClient client, KeyMarshaller keys) {
         this.client = client;
@@ -62,6 +63,22 @@ public final class LegacyKeyResolver {
 
     static boolean areCanonical(CacheDefinition cache) {
         return CANONICAL.equals(cache.attributes().get(ATTRIBUTE));
+    }
+
+    /**
+     * A 0.1 application cannot write to a partitioned cache, and looking for its names would make a key depend on other shards than its
+     * own.
+     */
+    void applyDefinition(CacheDefinition cache) {
+        skipsDerivedNames = cache.isPartitioned() && areCanonical(cache);
+        if (skipsDerivedNames) {
+            rareAreMet = true;
+        }
+    }
+
+    /** Returns whether only the canonical name of a key and those that an iteration has found are looked up. */
+    boolean skipsDerivedNames() {
+        return skipsDerivedNames;
     }
 
     private Bytes canonical(Bytes name) {

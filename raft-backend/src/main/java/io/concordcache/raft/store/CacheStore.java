@@ -1,5 +1,6 @@
 package io.concordcache.raft.store;
 
+import io.concordcache.raft.core.SlotSet;
 import java.util.function.LongUnaryOperator;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.ShardState;
@@ -125,6 +126,23 @@ public interface CacheStore extends AutoCloseable {
      */
     default @Nullable String outage() {
         return null;
+    }
+
+    /** Returns whether there is an {@linkplain #outage outage}, or one of a shard. Does not block. */
+    default boolean isDegraded() {
+        return outage() != null;
+    }
+
+    /** Splits all hash slots of a cache into groups that fail together, as far as this node knows their shards. Does not block. */
+    default List<SlotSet> slotsByShard(long cacheId) {
+        return List.of(SlotSet.ALL);
+    }
+
+    /**
+     * Clears these hash slots of a partitioned cache; any other cache is cleared entirely. Blocks and fails like {@link #execute}.
+     */
+    default Outcome clearSlots(long cacheId, SlotSet slots) {
+        return execute(new Command.Clear(cacheId));
     }
 
     /**

@@ -74,7 +74,7 @@ final class SpringCache extends JCacheCache {
     }
 
     boolean isInOutage() {
-        return manager.store().outage() != null;
+        return manager.store().isDegraded();
     }
 
     LoadMark mark() {

@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArraySet;
 final class PartitionedCache {
     final SlotRouter router;
     final RoutedReads reads;
-    private final RoutedWrites writes;
+    final RoutedWrites writes;
     private final LoadStampHistory stamps;
     private final Set<MergedFeed> feeds = new CopyOnWriteArraySet<>();
 

@@ -73,7 +73,11 @@ final class RoutedWrites {
             Set<Integer> slots = fence.keys().stream().map(SlotSet::slotOf).collect(Collectors.toSet());
             return cover(slots.isEmpty() ? SlotSet.ALL : SlotSet.where(slots::contains), share -> fence(fence, share), false, retry);
         }
-        return cover(SlotSet.ALL, share -> new Command.Sharding(new ShardCommand.ClearSlots(partitionId, share)), false, retry);
+        return clear(SlotSet.ALL);
+    }
+
+    CompletableFuture<List<Outcome>> clear(SlotSet slots) {
+        return cover(slots, share -> new Command.Sharding(new ShardCommand.ClearSlots(partitionId, share)), false, router.retry());
     }
 
     private Command fence(Command.FenceLoads fence, SlotSet share) {

@@ -9,6 +9,7 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.shard.plan.ClusterView;
 import io.concordcache.raft.store.Answers;
@@ -248,6 +249,33 @@ public final class RoutingStore implements CacheStore {
     public Iterator<Bytes> keys(long cacheId, ReadLevel level) {
         PartitionedCache cache = find(cacheId);
         return cache == null ? home.keys(cacheId, level) : cache.reads.keys();
+    }
+
+    @Override
+    public boolean isDegraded() {
+        return directory.connections().stream().anyMatch(shard -> {
+            CacheStore store = shard.storeOrNull();
+            return store == null ? shard.failure() != null : store.outage() != null;
+        });
+    }
+
+    @Override
+    public List<SlotSet> slotsByShard(long cacheId) {
+        PartitionedCache cache = find(cacheId);
+        List<SlotSet> groups = new ArrayList<>(cache == null ? List.of() : cache.router.split(SlotSet.ALL).values());
+        SlotSet unknown = groups.stream().reduce(SlotSet.ALL, SlotSet::minus);
+        if (!unknown.isEmpty()) {
+            groups.add(unknown);
+        }
+        return groups;
+    }
+
+    @Override
+    public Outcome clearSlots(long cacheId, SlotSet slots) {
+        PartitionedCache cache = find(cacheId);
+        return cache == null
+                ? home.clearSlots(cacheId, slots)
+                : Answers.await(cache.writes.clear(slots), operationTimeout()).get(0);
     }
 
     @Override
