@@ -17,6 +17,7 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <tck.runs>surefire,client,member</tck.runs>
   </properties>
 
   <dependencies>
@@ -78,6 +79,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>
       <scope>test</scope>
@@ -85,6 +91,53 @@
   </dependencies>
 
   <profiles>
+    <!-- dependencies on test jars, which exist only when tests are built -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.concordcache</groupId>
+          <artifactId>concord-raft-backend</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <!-- adds a run on partitioned caches: tests/run tck-shards -->
+    <profile>
+      <id>tck-shards</id>
+      <properties>
+        <tck.runs>surefire,client,member,shards</tck.runs>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>shards</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <reportsDirectory>${project.build.directory}/shards-reports</reportsDirectory>
+                  <systemPropertyVariables>
+                    <tck.store>shards</tck.store>
+                    <tck.reports>${project.build.directory}</tck.reports>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The TCK has no tags, so the run of only what -Pfull adds would fail here for finding no test. -->
     <profile>
       <id>selected-by-tag</id>
@@ -156,6 +209,7 @@
         <configuration>
           <systemPropertyVariables>
             <tck.reports>${project.build.directory}</tck.reports>
+            <tck.runs>${tck.runs}</tck.runs>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -22,12 +22,14 @@ import org.junit.platform.launcher.LauncherSessionListener;
 
 /**
  * Starts the cluster for the TCK, as selected by the system property {@code tck.store}: {@code alone} (none),
- * {@code member} (two of three members; the provider under test is the third) or {@code client} (three members; the
- * provider is their client). The provider is configured through its public system properties.
+ * {@code member} (two of three members; the provider under test is the third), {@code client} (three members; the
+ * provider is their client) or {@code shards} (three shards; the provider is their client and partitions every cache).
+ * The provider is configured through its public system properties.
  */
 public final class TckCluster implements LauncherSessionListener {
     private final List<CompletableFuture<MemberStore>> running = new ArrayList<>();
     private Path parent;
+    private TckShards shards;
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
@@ -47,7 +49,12 @@ public final class TckCluster implements LauncherSessionListener {
                 running.forEach(CompletableFuture::join);
                 System.setProperty("concord.servers", text(members));
             }
-            default -> throw new IllegalArgumentException("tck.store must be alone, member or client");
+            case "shards" -> {
+                shards = new TckShards();
+                System.setProperty("concord.servers", text(shards.home()));
+                System.setProperty("concord.caches.default.partitioned", "true");
+            }
+            default -> throw new IllegalArgumentException("tck.store must be alone, member, client or shards");
         }
     }
 
@@ -98,6 +105,9 @@ public final class TckCluster implements LauncherSessionListener {
 
     @Override
     public void launcherSessionClosed(LauncherSession session) {
+        if (shards != null) {
+            shards.close();
+        }
         if (parent == null) {
             return;
         }

@@ -14,8 +14,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks the TCK's reports for silent gaps: a test that excludes itself is reported as passed, and a wrong filter runs
@@ -25,6 +27,10 @@ class TckReportIT {
     private static final Path REPORTS = Path.of(System.getProperty("tck.reports"));
     private static final Pattern SUITE = Pattern.compile("<testsuite [^>]*?\\bname=\"[^\"]*\"[^>]*>");
     private static final Pattern EXCLUDED = Pattern.compile("===== EXCLUDING TEST '([^']+)'\\s*'([^']+)'");
+
+    static List<String> runs() {
+        return List.of(System.getProperty("tck.runs").split(",", -1));
+    }
 
     private static List<Path> reports(String run, String suffix) {
         try (Stream<Path> all = Files.list(REPORTS.resolve(run + "-reports"))) {
@@ -59,7 +65,7 @@ class TckReportIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"surefire", "client", "member"})
+    @MethodSource("runs")
     void allTestsRanAndPassed(String run) {
         assertThat(sum(run, "tests")).isEqualTo(491);
         assertThat(sum(run, "failures") + sum(run, "errors") + sum(run, "skipped"))
@@ -67,7 +73,7 @@ class TckReportIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"surefire", "client", "member"})
+    @MethodSource("runs")
     void onlyTheExpectedTestsExcludedThemselves(String run) throws IOException {
         TreeMap<String, Integer> excluded = new TreeMap<>();
         for (Path output : reports(run, "-output.txt")) {
@@ -76,6 +82,14 @@ class TckReportIT {
                     .forEach(found -> excluded.merge(found.group(1) + " " + found.group(2), 1, Integer::sum));
         }
         assertThat(excluded).isEqualTo(expected());
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "tck.runs", matches = ".*shards.*")
+    void everyShardStoredEntries() {
+        assertThat(read(REPORTS.resolve(TckShards.REPORT)).lines())
+                .hasSize(3)
+                .allMatch(line -> Long.parseLong(line.split(" ", 2)[1]) > 0);
     }
 
     private static TreeMap<String, Integer> expected() throws IOException {

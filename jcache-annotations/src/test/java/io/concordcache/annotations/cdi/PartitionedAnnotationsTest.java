@@ -1,0 +1,25 @@
+package io.concordcache.annotations.cdi;
+
+import io.concordcache.raft.shard.ShardedCluster;
+import java.io.IOException;
+import java.net.URI;
+import javax.cache.CacheManager;
+import javax.cache.spi.CachingProvider;
+import org.junit.jupiter.api.AfterAll;
+
+/** The contract on a client of three shards, with all caches partitioned. */
+class PartitionedAnnotationsTest extends ConcordAnnotationsContract {
+    private ShardedCluster cluster;
+
+    @Override
+    CacheManager connect(CachingProvider provider) throws IOException {
+        cluster = ShardedCluster.start("b", "c");
+        String home = cluster.group("home").members().get(0).address();
+        return provider.getCacheManager(URI.create("concord://" + home + "?caches.default.partitioned=true"), null);
+    }
+
+    @AfterAll
+    void stopCluster() {
+        cluster.close();
+    }
+}
