@@ -305,6 +305,8 @@ public final class StoreConnection implements AutoCloseable {
                     UNAUTHENTICATED,
                     FORBIDDEN,
                     TOO_MANY_CACHES,
+                    PARTITIONED,
+                    NOT_OWNER,
                     NOT_UNDERSTOOD,
                     STORE_FULL -> false;
         };

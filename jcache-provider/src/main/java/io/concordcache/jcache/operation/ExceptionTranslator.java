@@ -49,6 +49,8 @@ public final class ExceptionTranslator {
                         UNAUTHENTICATED,
                         FORBIDDEN,
                         TOO_MANY_CACHES,
+                        PARTITIONED,
+                        NOT_OWNER,
                         NOT_UNDERSTOOD -> new CacheRejectedException(message, failure);
             };
         }

@@ -342,12 +342,13 @@ public final class LoadPath<K, V> {
      * then be refused. Returns the timestamp for the reload.
      */
     public long fence(List<Bytes> keys) {
-        return client.loadStamp() == Stamp.ZERO
-                ? Stamp.ZERO
-                : Math.max(
-                        1,
-                        client.execute(new Command.FenceLoads(client.cacheId(), keys))
-                                .afterVersion());
+        if (client.loadStamp() == Stamp.ZERO) {
+            return Stamp.ZERO;
+        }
+        long fenced =
+                client.execute(new Command.FenceLoads(client.cacheId(), keys)).afterVersion();
+        // The fence of a partitioned cache has no single timestamp, but a new load timestamp covers it on every shard.
+        return Math.max(1, fenced == 0 ? client.loadStamp() : fenced);
     }
 
     /** Stores a value if its key has no entry and was not written after the timestamp. Returns whether it did. */
