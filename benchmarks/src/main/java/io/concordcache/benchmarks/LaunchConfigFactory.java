@@ -19,13 +19,6 @@ import java.util.stream.Stream;
 record LaunchConfigFactory(Path peers, CpuAffinity cores) {
     private static final String HEAP = "1g";
 
-    /** The JVM options that {@code bin/concord} uses for a server. */
-    private static final List<String> SERVER_OPTIONS = List.of(
-            "-XX:MaxGCPauseMillis=50",
-            "-XX:+UnlockExperimentalVMOptions",
-            "-XX:G1NewSizePercent=1",
-            "-XX:G1MixedGCCountTarget=32");
-
     /** Configures an embedded member, with additional JVM arguments. */
     NodeProcess.Launch member(SystemUnderTest candidate, String heap, List<String> more)
             throws BenchmarkFailedException {
@@ -47,7 +40,7 @@ record LaunchConfigFactory(Path peers, CpuAffinity cores) {
         String classPath = peers.resolveSibling("target").resolve("classes")
                 + File.pathSeparator
                 + built("Concord's server", peers.resolve("../../server"));
-        return new NodeProcess.Launch(candidate.server(), classPath, SERVER_OPTIONS, heap, cores);
+        return new NodeProcess.Launch(candidate.server(), classPath, ServerJvm.OPTIONS, heap, cores);
     }
 
     /** Configures a client application. */
