@@ -21,6 +21,7 @@ import javax.cache.configuration.MutableConfiguration;
 /** A cluster with one server per shard, and a JCache client that has an ordinary and a partitioned cache. */
 final class Deployment implements AutoCloseable {
     private static final String PROVIDER = "io.concordcache.jcache.ConcordCachingProvider";
+    private static final String SETTINGS = "?caches.default.max-entries=unlimited&caches.partitioned.partitioned=true";
     private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration REBALANCE_TIMEOUT = Duration.ofMinutes(10);
 
@@ -31,7 +32,7 @@ final class Deployment implements AutoCloseable {
     private final Cache<String, String> ordinary;
     private final Cache<String, String> partitioned;
 
-    /** Joins the servers into a cluster. The first is the home shard. */
+    /** Joins the servers into a cluster. The first is the home shard. Does not wait for the slots to move. */
     Deployment(List<Server> shards) throws IOException, InterruptedException {
         servers = new ArrayList<>(shards.subList(0, 1));
         Server home = shards.get(0);
@@ -41,12 +42,11 @@ final class Deployment implements AutoCloseable {
         for (Server shard : shards.subList(1, shards.size())) {
             add(shard);
         }
-        URI uri = URI.create("concord://" + home.member().address() + "?caches.partitioned.partitioned=true");
+        URI uri = URI.create("concord://" + home.member().address() + SETTINGS);
         manager = Caching.getCachingProvider(PROVIDER).getCacheManager(uri, null);
         MutableConfiguration<String, String> types = new MutableConfiguration<String, String>().setTypes(String.class, String.class);
         ordinary = manager.createCache("ordinary", types);
         partitioned = manager.createCache("partitioned", types);
-        awaitBalanced();
     }
 
     Cache<String, String> ordinary() {
@@ -57,15 +57,14 @@ final class Deployment implements AutoCloseable {
         return partitioned;
     }
 
-    /** Adds a shard, and blocks until it has its share. */
+    /** Begins to add a shard. */
     void add(Server shard) throws IOException, InterruptedException {
         shard.awaitReady();
         admin.add(shard.member().id(), List.of(shard.member()));
         servers.add(shard);
-        awaitBalanced();
     }
 
-    private void awaitBalanced() throws IOException, InterruptedException {
+    void awaitBalanced() throws IOException, InterruptedException {
         long began = System.nanoTime();
         for (ClusterView view = view(); !view.topology().isSettled() || !view.isBalanced(); view = view()) {
             if (System.nanoTime() - began > REBALANCE_TIMEOUT.toNanos()) {

@@ -4,6 +4,7 @@ import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
@@ -27,6 +28,8 @@ final class LatencyBenchmark {
         for (Deployment cluster : List.of(one, four)) {
             Workload.fill(cluster.ordinary(), KEYS);
             Workload.fill(cluster.partitioned(), KEYS);
+            cluster.ordinary().getAll(Set.of(HIT_KEYS));
+            cluster.partitioned().getAll(Set.of(HIT_KEYS));
             var unused = compare("warm-up", cluster, seconds, LatencyBenchmark::timeHits, HIT_BATCH);
         }
         List<Figure> figures = new ArrayList<>();

@@ -74,6 +74,7 @@ final class RebalanceBenchmark {
             phase = moving;
             addedAt = System.nanoTime();
             cluster.add(added);
+            cluster.awaitBalanced();
         } finally {
             done = true;
             load.join();

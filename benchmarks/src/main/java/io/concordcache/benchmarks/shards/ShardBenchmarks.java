@@ -115,6 +115,7 @@ public final class ShardBenchmarks implements Callable<Integer> {
         }
         try (Deployment four = new Deployment(shards);
                 Deployment one = new Deployment(List.of(single))) {
+            four.awaitBalanced();
             progress("warming up");
             warmUp(one, four);
             for (Part part : chosen) {
