@@ -32,7 +32,7 @@ final class Deployment implements AutoCloseable {
     private final Cache<String, String> ordinary;
     private final Cache<String, String> partitioned;
 
-    /** Joins the servers into a cluster. The first is the home shard. Does not wait for the slots to move. */
+    /** Joins the servers into a cluster. The first is the home shard. Does not wait for the new cache's slots to be spread. */
     Deployment(List<Server> shards) throws IOException, InterruptedException {
         servers = new ArrayList<>(shards.subList(0, 1));
         Server home = shards.get(0);
@@ -41,6 +41,7 @@ final class Deployment implements AutoCloseable {
         admin = new ShardAdmin(adminClient);
         for (Server shard : shards.subList(1, shards.size())) {
             add(shard);
+            awaitBalanced();
         }
         URI uri = URI.create("concord://" + home.member().address() + SETTINGS);
         manager = Caching.getCachingProvider(PROVIDER).getCacheManager(uri, null);
