@@ -9,6 +9,8 @@ import javax.cache.Cache;
 
 /** Fills an ordinary cache on one shard and a partitioned cache on four, each until the first write is refused as {@code STORE_FULL}. */
 final class CapacityBenchmark {
+    private static final int CHECK_INTERVAL = 20 * Workload.BATCH;
+
     private CapacityBenchmark() {}
 
     static List<Figure> run(Deployment one, Deployment four) {
@@ -35,6 +37,9 @@ final class CapacityBenchmark {
         for (int held = 0; ; held += Workload.BATCH) {
             try {
                 cache.putAll(Workload.entries(held, held + Workload.BATCH));
+                if (held % CHECK_INTERVAL == 0 && !cache.containsKey(Workload.key(held / 2))) {
+                    throw new IllegalStateException("the cache '" + cache.getName() + "' evicts entries, so it never becomes full");
+                }
             } catch (CacheRejectedException e) {
                 if (!CacheRejectedException.isStoreFull(e)) {
                     throw e;

@@ -21,7 +21,8 @@ import javax.cache.configuration.MutableConfiguration;
 /** A cluster with one server per shard, and a JCache client that has an ordinary and a partitioned cache. */
 final class Deployment implements AutoCloseable {
     private static final String PROVIDER = "io.concordcache.jcache.ConcordCachingProvider";
-    private static final String SETTINGS = "?caches.default.max-entries=unlimited&caches.partitioned.partitioned=true";
+    private static final String SETTINGS =
+            "?caches.default.max-entries=unlimited&caches.default.max-bytes=unlimited&caches.partitioned.partitioned=true";
     private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration REBALANCE_TIMEOUT = Duration.ofMinutes(10);
 
