@@ -279,7 +279,7 @@ class ArchitectureTest {
     /** One slice per top-level class, in the packages that make up members and clients. */
     private static final SliceAssignment CLASSES = new SliceAssignment() {
         private static final Set<String> PACKAGES = Set.of(
-                "settings", "commit", "ratis", "member", "membership", "client", "near", "evict", "lease", "tls");
+                "settings", "commit", "ratis", "member", "membership", "client", "near", "evict", "lease", "tls", "shard");
 
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {

@@ -15,10 +15,12 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Needs;
 import io.concordcache.raft.core.Role;
+import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.ShardSamples;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -105,6 +107,11 @@ class NeedsTest {
         all.put(new Command.FenceLoads(7), List.of("WRITE 7"));
         all.put(new Command.SetLevel(2), List.of("member"));
         all.put(new Command.Invalidate(SLOT), List.of("WRITE 7"));
+        for (ShardCommand step : ShardSamples.STEPS) {
+            all.put(
+                    new Command.Sharding(step),
+                    List.of(step instanceof ShardCommand.ClearSlots ? "WRITE " + ShardSamples.PARTITION : "cluster"));
+        }
         all.put(new Command.Part(5, 0, 2, KEY), List.of("any"));
         all.put(new Command.Part(5, 1, 2, KEY), List.of("any", "whole 5"));
         return all;
@@ -139,6 +146,8 @@ class NeedsTest {
         all.put(new Request.Memory(), List.of("any"));
         all.put(new Request.ServerDefinition("c"), List.of("any"));
         all.put(new Request.RaiseLevel(2), List.of("cluster"));
+        all.put(new Request.Shard(), List.of("any"));
+        all.put(new Request.Export(-7, 1, null), List.of("cluster"));
         all.put(new Request.Recover(), List.of("cluster"));
         all.put(new Request.ReplaceVoter("a"), List.of("cluster"));
         all.put(new Request.Snapshot("a"), List.of("cluster"));

@@ -7,6 +7,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.ShardCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -222,6 +223,27 @@ class GoldenBytesTest {
         CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot-2.bin"), bytes), "cluster");
         assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
         assertThat(SnapshotCodecTest.write(SnapshotCodecTest.sampleAtLevel2())).isEqualTo(bytes);
+    }
+
+    /** It pins the hash slots of keys, too. */
+    @Test
+    void aSnapshotOfAShardRoundTrips(@TempDir Path directory) throws IOException {
+        byte[] bytes = HexFormat.of().parseHex(resource("snapshot-2-shards.hex").strip());
+        CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot.bin"), bytes), "cluster");
+        assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
+        assertThat(SnapshotCodecTest.write(ShardSamples.machine())).isEqualTo(bytes);
+        assertThat(read.state().shards().describe(0))
+                .isEqualTo(ShardSamples.machine().state().shards().describe(0));
+    }
+
+    @Test
+    void everyShardStepDecodesToItsSample() throws IOException {
+        assertThat(goldenEntries())
+                .flatMap(LogEntry::commands)
+                .containsAll(ShardSamples.STEPS.stream().map(Command.Sharding::new).toList());
+        assertThat(ShardSamples.STEPS)
+                .<Class<?>>map(Object::getClass)
+                .containsExactlyInAnyOrder(ShardCommand.class.getPermittedSubclasses());
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreMetrics.LeasedClients;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -75,6 +76,9 @@ class RpcCodecTest {
                 new Request.Memory(),
                 new Request.ServerDefinition("c"),
                 new Request.Forward(LogEntry.registration(0)),
+                new Request.Shard(),
+                new Request.Export(-7, 3, null),
+                new Request.Export(-7, 3, KEY),
                 new Request.Recover(),
                 new Request.ReplaceVoter("m"),
                 new Request.Snapshot("m"),
@@ -145,7 +149,25 @@ class RpcCodecTest {
                 new Response.SnapshotChunk(2, 7, 1 << 30, KEY, Bytes.EMPTY),
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS))),
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS, WITH_CLIENTS))),
-                new Response.BackupChunk(Bytes.wrap(new byte[] {1, 2})));
+                new Response.BackupChunk(Bytes.wrap(new byte[] {1, 2})),
+                new Response.Shard(ShardSamples.STATE, 16),
+                new Response.Exported(null),
+                new Response.Exported(ShardSamples.CHUNK),
+                new Response.Failed(Response.Failed.Kind.REJECTED, Reason.NOT_OWNER.name(), "moved"),
+                new Response.Appended(
+                        new Applied(
+                                Applied.Result.APPLIED,
+                                List.of(List.of(new Outcome(Outcome.Status.MOVED, 0, null, 0))),
+                                List.of()),
+                        40,
+                        0),
+                new Response.Changes(
+                        false,
+                        Stream.of(Change.Kind.SLOTS_RELEASED, Change.Kind.SLOTS_ACTIVATED, Change.Kind.SLOTS_CLEARED)
+                                .map(kind -> new Change(kind, -7, KEY, null, null, 5))
+                                .toList(),
+                        6,
+                        7));
     }
 
     private static final String CONTEXT = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";

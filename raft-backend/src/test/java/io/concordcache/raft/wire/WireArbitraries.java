@@ -72,6 +72,7 @@ final class WireArbitraries {
                 Command.FenceLoads.class,
                 Combinators.combine(ids, bytes().list().ofMaxSize(3)).as(Command.FenceLoads::new));
         all.put(Command.SetLevel.class, Arbitraries.just(new Command.SetLevel(2)));
+        all.put(Command.Sharding.class, Arbitraries.of(ShardSamples.STEPS).map(Command.Sharding::new));
         all.put(Command.Tick.class, Arbitraries.just(new Command.Tick()));
         all.put(
                 Command.LockKey.class,

@@ -150,6 +150,7 @@ class WireFuzzTest {
         try {
             List<byte[]> valid = List.of(
                     SnapshotCodecTest.write(full()),
+                    SnapshotCodecTest.write(ShardSamples.machine()),
                     SnapshotCodecTest.write(SnapshotCodecTest.sample()),
                     SnapshotCodecTest.write(new CacheMachine(CommandCodec::decodeCommand)));
             new Fuzz<>("snapshots", valid, bytes -> read(file, bytes))
