@@ -20,11 +20,14 @@ import io.concordcache.raft.shard.route.ShardConnection;
 import io.concordcache.raft.shard.route.ShardConnector;
 import io.concordcache.raft.shard.route.ShardDirectory;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -50,6 +53,9 @@ public final class ShardCoordinator implements AutoCloseable {
     /** How long a new shard stays empty, so that routers subscribe to it before it has changes. */
     private static final Duration SUBSCRIPTION_GRACE = RoutingStore.REFRESH_INTERVAL.multipliedBy(5).dividedBy(2);
 
+    /** How often the stored addresses of the shards are compared with their members. */
+    private static final Duration ADDRESS_INTERVAL = Duration.ofSeconds(10);
+
     private final CacheStore home;
     private final Supplier<@Nullable ShardState> leadingState;
     private final ShardConnector connector;
@@ -61,6 +67,7 @@ public final class ShardCoordinator implements AutoCloseable {
     private MoveLimits limits = MoveLimits.INITIAL;
     private List<Object> checked = List.of();
     private long nextCheckNanos = System.nanoTime();
+    private long nextAddressCheckNanos = System.nanoTime();
     private long joiningVersion = -1;
     private long joiningSinceNanos;
 
@@ -147,7 +154,44 @@ public final class ShardCoordinator implements AutoCloseable {
         if (isDone) {
             var unused = report(problem, "");
         }
+        if (view.topology().isSettled() && view.isBalanced() && System.nanoTime() - nextAddressCheckNanos >= 0) {
+            nextAddressCheckNanos = System.nanoTime() + ADDRESS_INTERVAL.toNanos();
+            updateAddresses(shards, view);
+        }
         nextCheckNanos = System.nanoTime() + REMOTE_INTERVAL.toNanos();
+    }
+
+    /** Keeps the shards reachable for new clients while their members are replaced. Does nothing if the topology has changed meanwhile. */
+    private void updateAddresses(ShardDirectory shards, ClusterView view) {
+        List<Topology.Shard> next = new ArrayList<>();
+        for (Topology.Shard shard : view.topology().shards()) {
+            ShardConnection connection = shards.find(shard.id());
+            next.add(connection != null && shard.id() != Topology.HOME && view.states().containsKey(shard.id())
+                    ? withMembers(shard, connection)
+                    : shard);
+        }
+        if (!next.equals(view.topology().shards())) {
+            var unused = home.execute(new Command.Sharding(new ShardCommand.SetTopology(view.topology().next(next))));
+        }
+    }
+
+    /** Addresses of which none is a member's are kept: the operator has chosen a load balancer or another network. */
+    private static Topology.Shard withMembers(Topology.Shard shard, ShardConnection connection) {
+        ClusterStatus status;
+        try {
+            status = connection.store().admin().status(REMOTE_INTERVAL);
+        } catch (StoreException e) {
+            LOG.debug("the members of the shard '{}' cannot be read now", shard.name(), e);
+            return shard;
+        }
+        List<String> voters = status.members().stream()
+                .filter(member -> member.role() != ClusterStatus.Role.REPLICA)
+                .map(member -> member.member().address())
+                .toList();
+        boolean isKept = status.leader() == null
+                || Collections.disjoint(voters, shard.servers())
+                || Set.copyOf(voters).equals(Set.copyOf(shard.servers()));
+        return isKept ? shard : new Topology.Shard(shard.id(), shard.name(), voters, shard.state());
     }
 
     /** Stores a problem for operators, if it is new. Numbers in it, such as sizes and durations, change with every attempt. */
