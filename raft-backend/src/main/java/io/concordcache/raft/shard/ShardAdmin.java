@@ -18,6 +18,8 @@ import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
@@ -35,7 +37,9 @@ public final class ShardAdmin {
 
     /** Returns the topology, and the states of the shards that respond within the timeout. */
     public ClusterView view(Duration timeout) {
-        return ClusterView.of(store.directory().readAll(timeout));
+        Map<Long, ShardState> states = store.directory().readAll(timeout);
+        requireHome(Objects.requireNonNull(states.get(Topology.HOME)).identity());
+        return ClusterView.of(states);
     }
 
     /** Adds a running, empty Raft group with the same cluster name. Repeating the call changes nothing. */
@@ -97,11 +101,15 @@ public final class ShardAdmin {
 
     private ShardIdentity homeIdentity() {
         ShardIdentity identity = store.home().shardState().identity();
+        requireHome(identity);
+        return identity;
+    }
+
+    private static void requireHome(ShardIdentity identity) {
         if (identity.isDataShard()) {
             throw new RequestRejectedException(
                     Reason.PARTITIONED, "these servers are an added shard; connect to the servers of the home shard");
         }
-        return identity;
     }
 
     private void change(UnaryOperator<Topology> decide) {

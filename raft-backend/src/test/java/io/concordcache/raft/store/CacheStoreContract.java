@@ -59,6 +59,11 @@ public abstract class CacheStoreContract {
     /** Advances time in a store that has no timer of its own; does nothing in others. */
     protected void passTime() {}
 
+    /** Returns the definition of a test's cache. */
+    protected CacheDefinition definition(String cacheName) {
+        return CacheDefinition.named(cacheName);
+    }
+
     @BeforeEach
     void openStore() throws Exception {
         store = open();
@@ -72,7 +77,7 @@ public abstract class CacheStoreContract {
     }
 
     private long create(String cacheName) {
-        return store.execute(new Command.CreateCache(CacheDefinition.named(cacheName)))
+        return store.execute(new Command.CreateCache(definition(cacheName)))
                 .afterVersion();
     }
 
@@ -250,7 +255,7 @@ public abstract class CacheStoreContract {
     @Test
     void aCacheIsFoundByItsNameUntilItIsDestroyed() {
         CacheInfo info = store.cache(name);
-        assertThat(info).isEqualTo(new CacheInfo(cache, CacheDefinition.named(name)));
+        assertThat(info).isEqualTo(new CacheInfo(cache, definition(name)));
         assertThat(store.cache(name + "-other")).isNull();
         long younger = create(name + "-younger");
         List<Long> ids = store.caches().stream().map(CacheInfo::id).toList();

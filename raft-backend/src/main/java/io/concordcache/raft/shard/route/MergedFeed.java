@@ -144,15 +144,19 @@ final class MergedFeed implements CacheStore.Subscription {
             @Override
             public void changed(Change change) {
                 synchronized (MergedFeed.this) {
-                    merger.changed(shardId, change);
-                    watchHeld();
+                    if (!closed) {
+                        merger.changed(shardId, change);
+                        watchHeld();
+                    }
                 }
             }
 
             @Override
             public void missed() {
                 synchronized (MergedFeed.this) {
-                    listener.missed();
+                    if (!closed) {
+                        listener.missed();
+                    }
                 }
             }
 
@@ -197,7 +201,15 @@ final class MergedFeed implements CacheStore.Subscription {
     public void close() {
         closed = true;
         onClose.accept(this);
-        subscriptions.values().forEach(subscription -> subscription.ifPresent(CacheStore.Subscription::close));
+        if (Thread.holdsLock(this)) {
+            execute(this::unsubscribe); // called by the listener, for which another shard's stream may be waiting
+        } else {
+            unsubscribe();
+        }
         released.complete(null);
+    }
+
+    private void unsubscribe() {
+        subscriptions.values().forEach(subscription -> subscription.ifPresent(CacheStore.Subscription::close));
     }
 }

@@ -17,9 +17,9 @@ final class RoutedReader implements EntryReader {
     private final RoutedReads reads;
     private final @Nullable NearBounds near;
     private volatile ShardReader[] readers = new ShardReader[0];
+    private volatile List<ShardConnection> dividedAmong = List.of();
 
     // Guarded by this.
-    private int dividedBy;
     private long earlierHits;
     private boolean closed;
 
@@ -30,31 +30,35 @@ final class RoutedReader implements EntryReader {
     }
 
     private EntryReader of(ShardConnection shard) {
-        for (ShardReader each : readers) {
-            if (each.shard == shard) {
-                return each.reader;
+        if (dividedAmong.equals(router.directory().connections())) { // usually the same instance
+            for (ShardReader each : readers) {
+                if (each.shard == shard) {
+                    return each.reader;
+                }
             }
         }
         return open(shard);
     }
 
-    /** Divides the near cache's bound among the shards, and starts again when their number has changed. */
+    /** Divides the near cache's bound among the shards, and starts again when they have changed. */
     private synchronized EntryReader open(ShardConnection shard) {
         if (closed) {
             return shard.store().reader(router.partitionId(), null);
         }
         List<ShardConnection> all = router.directory().connections();
-        boolean isCurrent = dividedBy == all.size() && Arrays.stream(readers).allMatch(each -> all.contains(each.shard));
+        if (!all.equals(dividedAmong)) {
+            closeReaders();
+            dividedAmong = all;
+        }
+        if (!all.contains(shard)) {
+            return shard.store().reader(router.partitionId(), null);
+        }
         for (ShardReader each : readers) {
             if (each.shard == shard) {
                 return each.reader;
             }
         }
-        if (!isCurrent) {
-            closeReaders();
-            dividedBy = all.size();
-        }
-        NearBounds share = near == null ? null : new NearBounds(Math.max(1, near.maxEntries() / dividedBy), near.maxStaleness());
+        NearBounds share = near == null ? null : new NearBounds(Math.max(1, near.maxEntries() / all.size()), near.maxStaleness());
         ShardReader[] more = Arrays.copyOf(readers, readers.length + 1);
         more[more.length - 1] = new ShardReader(shard, shard.store().reader(router.partitionId(), share));
         readers = more;

@@ -47,7 +47,7 @@ final class RoutedReads {
                 try {
                     return read.apply(owner);
                 } catch (StoreException e) {
-                    if (!SlotRouter.isMisrouted(e)) {
+                    if (!SlotRouter.isMisrouted(e) && !router.hasMovedAway(owner, e, List.of(key))) {
                         throw SlotRouter.named(owner, e);
                     }
                 }
@@ -89,15 +89,15 @@ final class RoutedReads {
     /** Stores the entries of these keys in the array; returns the indexes that must be routed again. */
     private List<Integer> read(
             ShardConnection shard, List<Bytes> keys, List<Integer> indexes, ReadLevel level, @Nullable Entry[] into) {
+        List<Bytes> share = indexes.stream().map(keys::get).toList();
         try {
-            List<@Nullable Entry> found =
-                    shard.store().getAll(partitionId, indexes.stream().map(keys::get).toList(), level);
+            List<@Nullable Entry> found = shard.store().getAll(partitionId, share, level);
             for (int i = 0; i < indexes.size(); i++) {
                 into[indexes.get(i)] = found.get(i);
             }
             return List.of();
         } catch (StoreException e) {
-            if (SlotRouter.isMisrouted(e)) {
+            if (SlotRouter.isMisrouted(e) || router.hasMovedAway(shard, e, share)) {
                 return indexes;
             }
             throw SlotRouter.named(shard, e);

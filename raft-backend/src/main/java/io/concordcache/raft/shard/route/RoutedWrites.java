@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -118,7 +119,7 @@ final class RoutedWrites {
             return later(retry, false, 1, () -> single(key, command, retry));
         }
         return send(owner, command.apply(owner)).thenCompose(reply -> {
-            if (reply.failure != null) {
+            if (reply.failure != null && !router.hasMovedAway(owner, reply.failure, List.of(key))) {
                 return CompletableFuture.failedFuture(reply.failure);
             }
             return reply.applied(0) != null
@@ -135,9 +136,17 @@ final class RoutedWrites {
         try {
             Executor delayed = CompletableFuture.delayedExecutor(retry.next(hasOwner), TimeUnit.NANOSECONDS, Runnable::run);
             return CompletableFuture.runAsync(() -> {}, delayed)
-                    .thenComposeAsync(waited -> again.get(), router.directory().executor());
+                    .thenComposeAsync(waited -> again.get(), this::execute);
         } catch (StoreException e) {
             return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void execute(Runnable attempt) {
+        try {
+            router.directory().executor().execute(attempt);
+        } catch (RejectedExecutionException e) {
+            attempt.run(); // fails because the store is closed
         }
     }
 
@@ -227,12 +236,18 @@ final class RoutedWrites {
             return allOf(replies.values()).thenCompose(done -> collect(groups, replies, hadOwner));
         }
 
+        private List<Bytes> keysAt(List<Integer> indexes) {
+            return indexes.stream().map(i -> writes.get(i).key()).toList();
+        }
+
         private CompletableFuture<List<Outcome>> collect(
                 Map<ShardConnection, List<Integer>> groups, Map<ShardConnection, CompletableFuture<Reply>> replies, boolean hasOwner) {
             StoreException failure = null;
             for (Map.Entry<ShardConnection, List<Integer>> group : groups.entrySet()) {
                 Reply reply = Objects.requireNonNull(replies.get(group.getKey())).join();
-                failure = graver(failure, reply.failure);
+                if (reply.failure != null && !router.hasMovedAway(group.getKey(), reply.failure, keysAt(group.getValue()))) {
+                    failure = graver(failure, reply.failure);
+                }
                 for (int i = 0; i < group.getValue().size(); i++) {
                     outcomes[group.getValue().get(i)] = reply.applied(i);
                 }

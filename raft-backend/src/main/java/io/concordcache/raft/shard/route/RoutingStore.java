@@ -31,7 +31,6 @@ import io.concordcache.raft.store.Tracing;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -52,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RoutingStore implements CacheStore {
     /** How often the topology and the slot owners are refreshed. The coordinator waits longer before it fills a new shard. */
-    public static final Duration REFRESH_INTERVAL = Duration.ofSeconds(1);
+    public static final Duration REFRESH_INTERVAL = ShardDirectory.REFRESH_INTERVAL;
 
     /** How long the creation of a cache waits for its empty slots to be spread, so that the first writes need not be moved. */
     private static final Duration SPREAD_TIMEOUT = Duration.ofSeconds(2);
@@ -131,6 +130,7 @@ public final class RoutingStore implements CacheStore {
         }
     }
 
+    /** In a partitioned cache, a command that is routed again after a move may be overtaken by one that was submitted while it waited. */
     @Override
     public CompletableFuture<List<Outcome>> submit(Command command) {
         PartitionedCache cache = partitioned.isEmpty() ? null : partitioned.get(RoutedWrites.cacheOf(command));
@@ -203,19 +203,26 @@ public final class RoutingStore implements CacheStore {
 
     /** The coordinator deletes the partitions of shards that do not respond now. */
     private Outcome destroy(Command.DestroyCache destroy) {
+        long deadline = System.nanoTime() + operationTimeout().toNanos();
         Outcome outcome = home.execute(destroy);
-        ShardDirectory.await(directory.home().refresh(), System.nanoTime() + operationTimeout().toNanos());
-        partitioned.remove(destroy.cacheId());
-        Command partition = new Command.DestroyCache(Partition.idOf(destroy.cacheId()));
-        List<CompletableFuture<List<Outcome>>> sent = new ArrayList<>();
-        for (ShardConnection shard : directory.connections()) {
-            CacheStore store = shard.storeOrNull();
-            if (store != null && shard.shard().id() != Topology.HOME) {
-                sent.add(store.submit(partition).exceptionally(failure -> List.of()));
-            }
+        PartitionedCache cache = partitioned.remove(destroy.cacheId());
+        if (cache != null) {
+            cache.router.markDestroyed();
         }
-        sent.forEach(each -> each.completeOnTimeout(List.of(), operationTimeout().toNanos(), TimeUnit.NANOSECONDS).join());
+        Command partition = new Command.DestroyCache(Partition.idOf(destroy.cacheId()));
+        CompletableFuture<?>[] sent = directory.connections().stream()
+                .filter(shard -> shard.shard().id() != Topology.HOME)
+                .map(shard -> submitWhenConnected(shard, partition).exceptionally(failure -> List.of()))
+                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(sent)
+                .completeOnTimeout(null, deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
+                .join();
         return outcome;
+    }
+
+    private static CompletableFuture<List<Outcome>> submitWhenConnected(ShardConnection shard, Command command) {
+        CacheStore store = shard.storeOrNull();
+        return store != null ? store.submit(command) : shard.refresh().thenCompose(state -> shard.store().submit(command));
     }
 
     @Override

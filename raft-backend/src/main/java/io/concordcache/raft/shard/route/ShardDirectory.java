@@ -22,11 +22,19 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** The connections to all shards, kept in step with the home shard's topology. Starts no thread until it is refreshed. Thread-safe. */
 public final class ShardDirectory implements AutoCloseable {
+    /** How often a router refreshes the topology and the slot owners. */
+    static final Duration REFRESH_INTERVAL = Duration.ofSeconds(1);
+
+    /** All calls that wait for a move share one refresh per interval. */
+    private static final long MIN_REFRESH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final AtomicLong nextRefreshNanos = new AtomicLong(System.nanoTime());
     private final ShardConnector connector;
     private final ExecutorService executor = Executors.newCachedThreadPool(DaemonThreads.named("concord-shards"));
     private final ShardConnection home;
@@ -49,7 +57,10 @@ public final class ShardDirectory implements AutoCloseable {
         return home;
     }
 
-    /** Returns the connections to the shards of the last known topology, except lost ones; the home shard's first. */
+    /**
+     * Returns the connections to the shards of the last known topology, except lost ones; the home shard's first. The list is the same
+     * instance until they change.
+     */
     public List<ShardConnection> connections() {
         return connections;
     }
@@ -98,7 +109,7 @@ public final class ShardDirectory implements AutoCloseable {
                 next.add(connection);
             }
             homeId = identity.homeId();
-            connections = List.copyOf(next);
+            connections = next.equals(connections) ? connections : List.copyOf(next);
         }
         gone.forEach(this::closeWhenIdle);
     }
@@ -130,6 +141,15 @@ public final class ShardDirectory implements AutoCloseable {
     void refreshAll() {
         for (ShardConnection connection : connections) {
             var unused = connection.refresh();
+        }
+    }
+
+    /** As {@link #refreshAll}, unless another call has just done so. */
+    void refreshAllThrottled() {
+        long due = nextRefreshNanos.get();
+        long now = System.nanoTime();
+        if (now - due >= 0 && nextRefreshNanos.compareAndSet(due, now + MIN_REFRESH_INTERVAL_NANOS)) {
+            refreshAll();
         }
     }
 

@@ -30,6 +30,9 @@ final class SlotRouter {
     /** A slot without a known owner may be between two healthy shards for this long, although another shard is down. */
     private static final long MOVE_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** Hints that have not changed for this long have been confirmed by the periodic refresh, so no move explains a missing owner. */
+    private static final long CONFIRMED_NANOS = 2 * ShardDirectory.REFRESH_INTERVAL.toNanos() + MOVE_GRACE_NANOS;
+
     private record Claim(ShardConnection shard, SlotSet slots, long gained) {}
 
     private final ShardDirectory directory;
@@ -38,6 +41,7 @@ final class SlotRouter {
     private final Duration timeout;
     private volatile @Nullable ShardConnection[] owners = new ShardConnection[SlotSet.SLOTS];
     private volatile List<Claim> claims = List.of();
+    private volatile long changedNanos = System.nanoTime();
     private volatile boolean destroyed;
 
     /** The directory must have seen the cache on the home shard. */
@@ -68,6 +72,11 @@ final class SlotRouter {
         return destroyed;
     }
 
+    synchronized void markDestroyed() {
+        destroyed = true;
+        update();
+    }
+
     /** Rebuilds the hints from the shards' last states. If two claim a slot, the one that gained slots later owns it. */
     synchronized void update() {
         ShardState home = directory.home().state();
@@ -88,6 +97,7 @@ final class SlotRouter {
                     table[slot] = claim.shard;
                 }
             }
+            changedNanos = System.nanoTime();
             owners = table;
             claims = now;
         }
@@ -118,6 +128,11 @@ final class SlotRouter {
     static boolean isMisrouted(Throwable failure) {
         return failure instanceof RequestRejectedException rejected
                 && (rejected.reason() == Reason.NOT_OWNER || rejected.reason() == Reason.NO_SUCH_CACHE);
+    }
+
+    /** Returns whether a call that a shard has not applied is routed again, because its keys have moved away meanwhile. */
+    boolean hasMovedAway(ShardConnection shard, Throwable failure, List<Bytes> keys) {
+        return failure instanceof StoreUnavailableException && keys.stream().map(this::ownerOf).allMatch(owner -> owner != null && !owner.equals(shard));
     }
 
     /** Adds the shard's name to a failure, and keeps its type. */
@@ -151,12 +166,13 @@ final class SlotRouter {
                 throw RequestRejectedException.noSuchCache(cacheId);
             }
             long elapsed = System.nanoTime() - began;
+            boolean mayBeMoving = elapsed <= MOVE_GRACE_NANOS && System.nanoTime() - changedNanos <= CONFIRMED_NANOS;
             for (ShardConnection shard : directory.connections()) {
                 StoreException failure = shard.failure();
                 if (failure instanceof RequestRejectedException rejected && rejected.reason() == Reason.STORE_CLOSED) {
                     throw failure;
                 }
-                if (!hasOwner && failure != null && elapsed > MOVE_GRACE_NANOS) {
+                if (!hasOwner && failure != null && !mayBeMoving) {
                     throw named(shard, failure);
                 }
             }
@@ -165,7 +181,7 @@ final class SlotRouter {
                         + " hash slot of the cache '" + name + "', because it is moving or its shard lost data; see:"
                         + " concord shards list");
             }
-            directory.refreshAll();
+            directory.refreshAllThrottled();
             long wait = pause;
             pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
             return wait;
