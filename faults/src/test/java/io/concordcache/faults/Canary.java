@@ -66,7 +66,11 @@ public enum Canary {
     LOAD_UNDER_LEASE(
             Map.of("io/concordcache/raft/ratis/statemachine/RatisStateMachine", List.of("pause/revoke")),
             List.of(Fault.Kind.SNAPSHOT_UNDER_LEASE),
-            ReadLeaseOption.LONG);
+            ReadLeaseOption.LONG),
+    /** A shard accepts writes to slots whose entries are being copied to another shard. */
+    IGNORED_FREEZE(
+            Map.of("io/concordcache/raft/core/Partition", List.of("acceptsWrite/isFrozenAt")),
+            List.of(Fault.Kind.STOP_COORDINATOR, Fault.Kind.CUT_SHARD));
 
     private final Map<String, List<String>> guards;
     private final List<Fault.Kind> faults;
@@ -83,8 +87,8 @@ public enum Canary {
     }
 
     /**
-     * Returns the methods to stub out, by class. {@code METHOD/NAME} removes only the calls to the void method NAME, or
-     * the writes to the field NAME, within METHOD.
+     * Returns the methods to stub out, by class. {@code METHOD/NAME} removes only the calls to the method NAME, or
+     * the writes to the field NAME, within METHOD. A removed call of a boolean method yields false.
      */
     Map<String, List<String>> guards() {
         return guards;
@@ -181,7 +185,8 @@ public enum Canary {
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String types, boolean ofInterface) {
-            if (Type.getReturnType(types) != Type.VOID_TYPE || !isLeftOut(name)) {
+            int result = Type.getReturnType(types).getSort();
+            if ((result != Type.VOID && result != Type.BOOLEAN) || !isLeftOut(name)) {
                 super.visitMethodInsn(opcode, owner, name, types, ofInterface);
                 return;
             }
@@ -191,6 +196,9 @@ public enum Canary {
             }
             if (opcode != Opcodes.INVOKESTATIC) {
                 visitInsn(Opcodes.POP);
+            }
+            if (result == Type.BOOLEAN) {
+                visitInsn(Opcodes.ICONST_0);
             }
         }
 

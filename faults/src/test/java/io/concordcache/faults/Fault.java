@@ -53,7 +53,11 @@ record Fault(int number, Kind kind, int at, long restMillis, long lengthMillis, 
         NARROW(Target.FOLLOWER, "a member catches up over throttled links while large values are written"),
         LIMITS(Target.ALL, "rolling change of the maximum log entry size"),
         CUT_FEED(Target.ALL, "clients reach no member but the leader"),
-        SCALE(Target.FOLLOWER, "all members but one shut down gracefully and rejoin empty");
+        SCALE(Target.FOLLOWER, "all members but one shut down gracefully and rejoin empty"),
+        KILL_COORDINATOR(Target.LEADER, "kill -9 of the home shard's leader, which coordinates the moves"),
+        STOP_COORDINATOR(Target.LEADER, "SIGSTOP of the home shard's leader"),
+        CUT_SHARD(Target.ANY, "a shard is partitioned from the other shards, but not from the clients"),
+        CUT_CLIENT_SHARD(Target.ANY, "a client is partitioned from one shard");
 
         private final Target whom;
         private final String says;
@@ -79,6 +83,7 @@ record Fault(int number, Kind kind, int at, long restMillis, long lengthMillis, 
                         KILL_ALL,
                         KILL_ROLLING,
                         KILL_CLIENT,
+                        KILL_COORDINATOR,
                         LAG,
                         REPLACE,
                         REPLACE_LIFE,
@@ -101,6 +106,9 @@ record Fault(int number, Kind kind, int at, long restMillis, long lengthMillis, 
                         CUT_OUT,
                         CUT_IN,
                         CUT_CLIENT,
+                        STOP_COORDINATOR,
+                        CUT_SHARD,
+                        CUT_CLIENT_SHARD,
                         LOSS,
                         SLOW,
                         DELAY,
@@ -119,6 +127,14 @@ record Fault(int number, Kind kind, int at, long restMillis, long lengthMillis, 
         boolean isLong() {
             return switch (this) {
                 case AWAY_AND_DISK, AWAY_AND_STALL, SNAPSHOT_UNDER_LEASE, NARROW, LIMITS, CUT_FEED, SCALE -> true;
+                default -> false;
+            };
+        }
+
+        /** Whether the fault needs a cluster of several shards. */
+        boolean needsShards() {
+            return switch (this) {
+                case KILL_COORDINATOR, STOP_COORDINATOR, CUT_SHARD, CUT_CLIENT_SHARD -> true;
                 default -> false;
             };
         }

@@ -112,17 +112,31 @@ final class FaultInjector {
     Injected inject(Fault fault, TargetListener told) throws IOException {
         String target = target(fault);
         told.begins(target);
+        return inject(fault, target);
+    }
+
+    /** Injects a fault into a target that the caller has chosen. */
+    Injected inject(Fault fault, String target) throws IOException {
         return switch (fault.kind()) {
-            case KILL_LEADER, KILL_FOLLOWER, KILL_CLIENT -> kill(List.of(target), fault);
+            case KILL_LEADER, KILL_FOLLOWER, KILL_CLIENT, KILL_COORDINATOR -> kill(List.of(target), fault);
             case KILL_ALL -> kill(nodes.members(), fault);
             case KILL_ROLLING -> rolling(fault);
-            case STOP_LEADER, STOP_FOLLOWER -> stop(target, fault);
+            case STOP_LEADER, STOP_FOLLOWER, STOP_COORDINATOR -> stop(target, fault);
             case CUT_LEADER, CUT_FOLLOWER -> cut(target, links(List.of(target), others(target, fault)), fault);
             case CUT_ALL -> cut(target, all(), fault);
             case CUT_BRIDGE -> cut(target, bridge(target), fault);
             case CUT_OUT -> cut(target, oneWay(List.of(target), allExcept(target)), fault);
             case CUT_IN -> cut(target, oneWay(allExcept(target), List.of(target)), fault);
             case CUT_CLIENT -> cut(target, links(List.of(target), nodes.members()), fault);
+            case CUT_SHARD -> {
+                List<String> shard = nodes.shardOf(target);
+                List<String> others = nodes.members().stream().filter(id -> !shard.contains(id)).toList();
+                yield cut(String.join(" ", shard), links(shard, others), fault);
+            }
+            case CUT_CLIENT_SHARD -> {
+                String client = nodes.clients().get(fault.strength() < 0.5 ? 0 : nodes.clients().size() - 1);
+                yield cut(client + " " + target, links(List.of(client), nodes.shardOf(target)), fault);
+            }
             case LOSS -> loss(fault);
             case SLOW -> slow(target, fault);
             case DELAY -> delay(target, fault);

@@ -67,7 +67,8 @@ class FaultPlanTest {
         assertThat(EnumSet.copyOf(RunMode.SOAK.kinds()))
                 .contains(Fault.Kind.STOP_LEADER)
                 .doesNotContain(Fault.Kind.KILL_ALL, Fault.Kind.REPLACE);
-        assertThat(RunMode.NIGHTLY.kinds()).containsExactlyElementsOf(ALL);
+        assertThat(RunMode.NIGHTLY.kinds())
+                .containsExactlyElementsOf(ALL.stream().filter(kind -> !kind.needsShards()).toList());
     }
 
     @Test

@@ -18,10 +18,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** One run of a cluster under load and faults, from startup to the report. */
 final class FaultRun {
     private static final int WORKERS = 4;
+    private static final int SHARDED_WORKERS = 8;
     private static final long RECOVERY_SECONDS = Long.getLong("faults.patience", 30);
     private static final long EQUAL_SECONDS = 60;
     /** Every operation has completed or timed out after this time. */
@@ -60,6 +62,7 @@ final class FaultRun {
     /**
      * The parameters of a run.
      *
+     * @param sharded whether {@code members} form the home shard, and further shards come and go
      * @param rate the target operations per second of all workers together
      * @param longestMillis the maximum duration of a fault; {@code longestStopMillis} is that of a long SIGSTOP
      * @param lease the read lease of all members
@@ -70,6 +73,7 @@ final class FaultRun {
     record Settings(
             long seed,
             int members,
+            boolean sharded,
             int clients,
             Amount amount,
             int rate,
@@ -95,6 +99,7 @@ final class FaultRun {
     private final NodeProcesses nodes;
     private final JournalChecker judge;
     private final HibernateApplications applications;
+    private final @Nullable ShardDriver shards;
     private long lastTerm = -1;
     private long sampled = base;
     private long destroyedEpoch = -1;
@@ -111,7 +116,7 @@ final class FaultRun {
         this.nodes = new NodeProcesses(
                 work,
                 settings.output.resolve("logs"),
-                settings.members,
+                settings.members + (settings.sharded ? ShardDriver.addedMembers() : 0),
                 settings.clients,
                 settings.applications == 0 ? 0 : settings.applications + 1,
                 settings.seed,
@@ -120,6 +125,7 @@ final class FaultRun {
         if (settings.kinds.stream().anyMatch(Fault.Kind::isLong)) {
             nodes.heap(HEAP_OF_LARGE_VALUES_MEGABYTES);
         }
+        this.shards = settings.sharded ? new ShardDriver(nodes, settings.seed, out) : null;
         if (settings.samples) {
             nodes.touchHeap();
         }
@@ -172,6 +178,9 @@ final class FaultRun {
             wrong("wrong", "", e.getMessage());
             dumpThreads();
         } finally {
+            if (shards != null) {
+                shards.stop();
+            }
             looking.shutdownNow();
             threads.shutdownNow();
             applications.close(); // the history must be complete before it is checked
@@ -203,14 +212,23 @@ final class FaultRun {
         applications.start();
         startAll(nodes.clients());
         applications.awaitUp();
-        nodes.all().forEach(this::load);
-        out.println(settings.members + " members and " + settings.clients + " clients run, and " + settings.applications
+        if (shards != null) {
+            shards.start();
+        }
+        callers().forEach(this::load);
+        out.println(nodes.members().size() + " members and " + settings.clients + " clients run, and " + settings.applications
                 + " applications with Hibernate, seed " + settings.seed + ", read leases: " + settings.lease.text());
     }
 
+    /** Returns the processes that run workers. Only clients can use a partitioned cache. */
+    private List<String> callers() {
+        return settings.sharded ? nodes.clients() : nodes.all();
+    }
+
     private void load(String id) {
-        long pause = TimeUnit.SECONDS.toNanos(1) * WORKERS * nodes.all().size() / settings.rate;
-        nodes.ask(id, "load " + WORKERS + " " + pause);
+        int workers = settings.sharded ? SHARDED_WORKERS : WORKERS;
+        long pause = TimeUnit.SECONDS.toNanos(1) * workers * callers().size() / settings.rate;
+        nodes.ask(id, "load " + workers + " " + pause);
     }
 
     /** Requests a thread dump from each process, to diagnose hangs. */
@@ -255,7 +273,8 @@ final class FaultRun {
             long[] began = {System.nanoTime()};
             FaultInjector.Injected injected;
             try {
-                injected = injector.inject(fault, target -> began[0] = System.nanoTime());
+                FaultInjector.TargetListener told = target -> began[0] = System.nanoTime();
+                injected = shards == null ? injector.inject(fault, told) : shards.inject(injector, fault, told);
             } catch (FaultInjector.ViolationException e) {
                 throw new FaultInjector.ViolationException(fault + ": " + e.getMessage());
             }
@@ -281,14 +300,16 @@ final class FaultRun {
             applications.requireAlive();
             judge.judge(began[0] - ANSWERED_NANOS);
             takeFindings();
-            destroyOld();
+            if (shards == null) {
+                destroyOld();
+            }
             sample();
         }
     }
 
     /** Starts workers in restarted processes. */
     private void loadAgain(Set<String> loaded) {
-        for (String id : nodes.all()) {
+        for (String id : callers()) {
             if (!loaded.contains(nodes.session(id))) {
                 growths.forget(id);
                 load(id);
@@ -383,17 +404,20 @@ final class FaultRun {
                 wrong("wrong", id, "its workers did not stop: " + said);
             }
         }
-        awaitEqual();
+        if (shards != null) {
+            shards.checkFinalState();
+        }
+        nodes.shards().forEach(this::awaitEqual);
         for (String id : nodes.all()) {
             awaitListeners(id);
         }
     }
 
-    private void awaitEqual() {
+    private void awaitEqual(List<String> members) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(EQUAL_SECONDS);
         List<String> states;
         do {
-            states = nodes.members().stream()
+            states = members.stream()
                     .map(id -> nodes.ask(id, "hash"))
                     .distinct()
                     .toList();
@@ -433,7 +457,7 @@ final class FaultRun {
         RunReport report = new RunReport(
                 List.of(settings.seed),
                 settings.repeat + " --seed " + settings.seed,
-                settings.members,
+                nodes.members().size(),
                 settings.clients,
                 settings.lease.text(),
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - base) / 1e3,
@@ -450,6 +474,11 @@ final class FaultRun {
         Files.writeString(settings.output.resolve("report.json"), report.json());
         Files.writeString(settings.output.resolve("report.md"), report.markdown());
         Files.writeString(settings.output.resolve("timeline.html"), TimelineRenderer.html(report, counts, leads));
+        if (shards != null) {
+            String summary = shards.summary(faults, base);
+            out.println(summary);
+            Files.writeString(settings.output.resolve("moves.txt"), summary + "\n");
+        }
         if (report.isGood()) {
             Disks.delete(settings.output.resolve("work"));
         }

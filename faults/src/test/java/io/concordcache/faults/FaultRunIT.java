@@ -28,6 +28,7 @@ class FaultRunIT {
                 new FaultRun.Settings(
                         seed,
                         3,
+                        false,
                         2,
                         amount,
                         RATE,

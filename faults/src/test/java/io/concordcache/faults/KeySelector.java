@@ -51,8 +51,12 @@ final class KeySelector {
      * @param processes the number of processes that share the keys
      */
     KeySelector(long baseNanos, int processes) {
+        this(baseNanos, processes, OPERATIONS_PER_KEY);
+    }
+
+    KeySelector(long baseNanos, int processes, int operationsPerKey) {
         this.baseNanos = baseNanos;
-        this.operations = OPERATIONS_PER_KEY / processes;
+        this.operations = operationsPerKey / processes;
         this.unknown = Math.max(1, UNKNOWN_PER_KEY / processes);
     }
 

@@ -21,6 +21,7 @@ final class ListenerChecker implements ChangeListener {
     private static final long NOTHING = 0;
 
     private final String cache;
+    private final boolean hasOneClock;
     /** The last version received for each key. */
     private final Map<Bytes, Long> versions = new HashMap<>();
 
@@ -30,7 +31,13 @@ final class ListenerChecker implements ChangeListener {
     private long gaps;
 
     ListenerChecker(String cache) {
+        this(cache, true);
+    }
+
+    /** @param hasOneClock false for a partitioned cache, whose timestamps are ordered only per key */
+    ListenerChecker(String cache, boolean hasOneClock) {
         this.cache = cache;
+        this.hasOneClock = hasOneClock;
     }
 
     private static long version(@Nullable Entry entry) {
@@ -40,7 +47,7 @@ final class ListenerChecker implements ChangeListener {
     @Override
     public synchronized void changed(Change change) {
         events++;
-        if (change.stamp() < lastStamp) {
+        if (hasOneClock && change.stamp() < lastStamp) {
             wrong(change + " came after a change with timestamp " + lastStamp);
         }
         lastStamp = change.stamp();

@@ -18,6 +18,7 @@ final class Main {
     private static final int APPLICATIONS = 2;
     private static final int MOST_PARTS = 24;
     private static final int RATE = 2_400;
+    private static final int SHARDS_RATE = 12_000;
     private static final long CANARY_SECONDS = 240;
 
     private RunMode mode = RunMode.QUICK;
@@ -25,7 +26,7 @@ final class Main {
     private @Nullable Long seed;
     private int members = 3;
     private @Nullable Long seconds;
-    private int rate = RATE;
+    private @Nullable Integer rate;
     private @Nullable List<Fault.Kind> kinds;
     private Canary canary = Canary.NONE;
     private @Nullable ReadLeaseOption lease;
@@ -62,7 +63,7 @@ final class Main {
         while (!words.isEmpty()) {
             String word = words.remove();
             switch (word) {
-                case "--quick", "--nightly", "--soak" ->
+                case "--quick", "--nightly", "--soak", "--shards" ->
                     mode = RunMode.valueOf(word.substring(2).toUpperCase(Locale.ROOT));
                 case "--merge" -> merges = true;
                 case "--seed" -> seed = number(word, words);
@@ -87,11 +88,22 @@ final class Main {
         if (members != 3 && members != 5) {
             throw new IllegalArgumentException("--members must be 3 or 5, not " + members);
         }
-        if (rate < 1 || (seconds != null && seconds < 1)) {
+        if ((rate != null && rate < 1) || (seconds != null && seconds < 1)) {
             throw new IllegalArgumentException("--rate and --seconds must be positive");
         }
+        checkShardOptions();
         if (merges == others.isEmpty()) {
             throw new IllegalArgumentException("--merge takes the directories of two or more parts");
+        }
+    }
+
+    private void checkShardOptions() {
+        List<Fault.Kind> asked = kinds == null ? canary.faults() : kinds;
+        for (Fault.Kind kind : asked) {
+            if (mode == RunMode.SHARDS ? !mode.kinds().contains(kind) : kind.needsShards()) {
+                throw new IllegalArgumentException(
+                        "the fault " + kind.text() + (kind.needsShards() ? " needs" : " is not available with") + " --shards");
+            }
         }
     }
 
@@ -124,7 +136,7 @@ final class Main {
         if (members != 3) {
             repeat.append(" --members ").append(members);
         }
-        if (rate != RATE) {
+        if (rate != null) {
             repeat.append(" --rate ").append(rate);
         }
         if (kinds != null) {
@@ -132,8 +144,9 @@ final class Main {
                     .append(String.join(
                             ",", kinds.stream().map(Fault.Kind::text).toList()));
         }
+        boolean sharded = mode == RunMode.SHARDS;
         ReadLeaseOption leased =
-                lease != null ? lease : canary == Canary.NONE ? ReadLeaseOption.of(ofSeed) : canary.lease();
+                lease != null ? lease : canary == Canary.NONE && !sharded ? ReadLeaseOption.of(ofSeed) : canary.lease();
         repeat.append(" --read-lease ").append(leased.text());
         if (mode == RunMode.NIGHTLY || seconds != null) {
             repeat.append(" --seconds ").append(amount.seconds()); // one part
@@ -141,16 +154,17 @@ final class Main {
         return new FaultRun.Settings(
                 ofSeed,
                 members,
+                sharded,
                 CLIENTS,
                 amount,
-                rate,
+                rate != null ? rate : sharded ? SHARDS_RATE : RATE,
                 of,
                 mode.longestMillis(),
                 mode.longestStopMillis(),
                 canary,
                 leased,
                 mode == RunMode.SOAK,
-                mode == RunMode.SOAK || canary != Canary.NONE ? 0 : APPLICATIONS,
+                mode == RunMode.SOAK || sharded || canary != Canary.NONE ? 0 : APPLICATIONS,
                 to,
                 repeat.toString());
     }

@@ -55,6 +55,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A member or client process that executes commands as a {@link Child}. */
 final class NodeMain {
+    /** The system property that says whether the cluster has several shards. */
+    static final String SHARDED = "faults.sharded";
+
+    /** High enough that both clients stay on the same keys for a generation, so that slots move while their keys are in use. */
+    private static final int OPERATIONS_PER_PARTITIONED_KEY = 20_000;
+
     private static final String SNAPSHOT_ENTRIES = "400"; // so that a lagging member needs a snapshot
     private static final String OPERATION_TIMEOUT = "2s";
     private static final int JOIN_MILLIS = 10_000;
@@ -117,6 +123,7 @@ final class NodeMain {
     private final CacheStore store;
     private final ObservedCaches caches;
     private final KeySelector keys;
+    private final @Nullable ShardCommands shards;
     /** Numbers the one-off workers. */
     private final AtomicInteger singles = new AtomicInteger();
 
@@ -127,9 +134,13 @@ final class NodeMain {
     private NodeMain(Arguments arguments, CacheManager manager) {
         this.arguments = arguments;
         this.manager = manager;
-        this.caches = new ObservedCaches(manager);
+        boolean sharded = Boolean.getBoolean(SHARDED);
+        this.caches = new ObservedCaches(manager, sharded);
         this.store = caches.store();
-        this.keys = new KeySelector(arguments.baseNanos, arguments.processes);
+        this.keys = sharded
+                ? new KeySelector(arguments.baseNanos, arguments.processes, OPERATIONS_PER_PARTITIONED_KEY)
+                : new KeySelector(arguments.baseNanos, arguments.processes);
+        this.shards = sharded ? new ShardCommands(store, arguments.journals.resolve(arguments.session + MoveRecorder.SUFFIX)) : null;
     }
 
     public static void main(String[] args) throws IOException {
@@ -223,7 +234,7 @@ final class NodeMain {
                 case "heard" -> heard();
                 case "sample" -> sample();
                 case "threads" -> threads();
-                default -> "unknown command " + words[1];
+                default -> shards == null ? "unknown command " + words[1] : shards.answer(words);
             };
         } catch (StoreException | CacheException e) {
             return "failed " + e.getMessage().replace('\n', ' ');
@@ -235,7 +246,7 @@ final class NodeMain {
     private Worker worker(String session, long pauseNanos) {
         Worker.Context place =
                 new Worker.Context(caches, keys, arguments.role.equals("client"), arguments.journals, pauseNanos);
-        return new Worker(session, place, new OperationMix(arguments.seed + session.hashCode()));
+        return new Worker(session, place, new OperationMix(arguments.seed + session.hashCode(), caches.arePartitioned()));
     }
 
     /** Runs a task on a one-off worker. */
@@ -289,6 +300,9 @@ final class NodeMain {
     /** Performs a linearizable read; the cache need not exist. */
     private String probe() {
         var unused = store.cache("probe");
+        if (shards != null) {
+            shards.probe();
+        }
         return "ok";
     }
 
@@ -370,7 +384,10 @@ final class NodeMain {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             long entries = 0;
-            List<CacheInfo> infos = new ArrayList<>(store.caches());
+            List<CacheInfo> infos = new ArrayList<>(
+                    shards == null
+                            ? store.caches()
+                            : store.shardState().partitions().stream().map(each -> each.info()).toList());
             infos.sort(Comparator.comparing(info -> info.definition().name()));
             for (CacheInfo info : infos) {
                 Map<Bytes, Entry> sorted = new TreeMap<>(Comparator.comparing(Worker::text));

@@ -65,6 +65,8 @@ final class NodeProcesses implements AutoCloseable {
     private volatile int heapMegabytes = 160;
     private volatile boolean touchesHeap;
     private volatile boolean comeAndGo;
+    /** The members of each Raft group, the home shard first. */
+    private volatile List<List<String>> shards;
 
     /** @param others the number of spare hosts for other processes */
     NodeProcesses(
@@ -74,6 +76,7 @@ final class NodeProcesses implements AutoCloseable {
         this.journals = Files.createDirectories(directory.resolve("journals"));
         this.logs = Files.createDirectories(logs);
         this.members = members;
+        this.shards = List.of(members());
         this.clients = clients;
         this.others = others;
         this.seed = seed;
@@ -128,6 +131,27 @@ final class NodeProcesses implements AutoCloseable {
 
     List<String> membersBut(String id) {
         return members().stream().filter(other -> !other.equals(id)).toList();
+    }
+
+    /** Makes the last members separate Raft groups of these sizes. Call before the first start. */
+    void splitIntoShards(List<Integer> addedSizes) {
+        int from = members - addedSizes.stream().mapToInt(size -> size).sum();
+        List<List<String>> groups = new ArrayList<>(List.of(members().subList(0, from)));
+        for (int size : addedSizes) {
+            groups.add(members().subList(from, from + size));
+            from += size;
+        }
+        shards = List.copyOf(groups);
+    }
+
+    /** Returns the members of each Raft group, the home shard first. */
+    List<List<String>> shards() {
+        return shards;
+    }
+
+    /** Returns the members of a member's Raft group; for a client, those of the home shard. */
+    List<String> shardOf(String id) {
+        return shards.stream().filter(shard -> shard.contains(id)).findFirst().orElse(shards.get(0));
     }
 
     /** Returns the member that has a small, dedicated file system. */
@@ -238,7 +262,7 @@ final class NodeProcesses implements AutoCloseable {
     /** Starts a process; the result is {@code up}, {@code refused …} or {@code ended}. */
     CompletableFuture<String> start(String id, String role) {
         String session = id + "_" + incarnations.incrementAndGet();
-        List<Member> list = members().stream().map(this::member).toList();
+        List<Member> list = shardOf(id).stream().map(this::member).toList();
         NodeMain.Arguments arguments = new NodeMain.Arguments(
                 role,
                 id.startsWith("m") ? member(id).id() : id,
@@ -247,12 +271,13 @@ final class NodeProcesses implements AutoCloseable {
                 data(id),
                 journals,
                 baseNanos,
-                members + clients,
+                shards.size() > 1 ? clients : members + clients,
                 seed,
                 settings.getOrDefault(id, Map.of()));
         List<String> command = new ArrayList<>(network.in(host(id)));
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-D" + NodeMain.SHARDED + "=" + (shards.size() > 1),
                 "-Xms" + heapMegabytes + "m",
                 "-Xmx" + heapMegabytes + "m",
                 touchesHeap ? "-XX:+AlwaysPreTouch" : "-XX:-AlwaysPreTouch",
@@ -326,8 +351,14 @@ final class NodeProcesses implements AutoCloseable {
     /** Returns the leader of the highest term that any process knows, or null. */
     @Nullable
     Leader leader() {
+        return leaderKnownTo(Stream.concat(shards.get(0).stream(), clients().stream()).toList());
+    }
+
+    /** Returns the leader of the highest term that these processes of one Raft group know, or null. */
+    @Nullable
+    Leader leaderKnownTo(List<String> ids) {
         Map<String, CompletableFuture<String>> asked = new TreeMap<>();
-        for (String id : all()) {
+        for (String id : ids) {
             if (isAlive(id)) {
                 asked.put(id, begin(id, "status"));
             }

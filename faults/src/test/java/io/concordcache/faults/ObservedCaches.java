@@ -6,6 +6,8 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.StoreHolder;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.Map;
@@ -28,11 +30,15 @@ final class ObservedCaches {
             CacheStore.Subscription subscription,
             @Nullable Cache<String, String> jcache) {}
 
+    private final boolean partitioned;
+    private final Map<Long, EntryReader> sharedReaders = new ConcurrentHashMap<>();
     private final CacheManager manager;
     private final CacheStore store;
     private final Map<String, Open> open = new ConcurrentHashMap<>();
 
-    ObservedCaches(CacheManager manager) {
+    /** @param partitioned whether two partitioned caches, which exist already, stand in for all names */
+    ObservedCaches(CacheManager manager, boolean partitioned) {
+        this.partitioned = partitioned;
         this.manager = manager;
         this.store = ((StoreHolder) manager).store();
     }
@@ -41,14 +47,25 @@ final class ObservedCaches {
         return store;
     }
 
+    boolean arePartitioned() {
+        return partitioned;
+    }
+
+    /** Returns the reader whose near cache all workers of this process share. */
+    EntryReader sharedReader(long id, NearBounds bounds) {
+        return sharedReaders.computeIfAbsent(id, unused -> store.reader(id, bounds));
+    }
+
     /** Returns a cache's id. The first call goes to the store and propagates its exceptions. */
-    long id(String name) {
+    long id(String asked) {
+        String name = partitioned ? ShardCommands.STORE_CACHE : asked;
         Open known = open.get(name);
         return known == null ? open(name, false).id : known.id;
     }
 
     /** Returns a cache through the JCache API; propagates JCache and store exceptions. */
-    Cache<String, String> jcache(String name) {
+    Cache<String, String> jcache(String asked) {
+        String name = partitioned ? ShardCommands.JCACHE_CACHE : asked;
         Open known = open.get(name);
         return (known == null ? open(name, true) : known).jcache;
     }
@@ -61,7 +78,7 @@ final class ObservedCaches {
         long id;
         Cache<String, String> jcache = null;
         if (byApi) {
-            jcache = manager.getCache(name, String.class, String.class);
+            jcache = partitioned ? manager.getCache(name) : manager.getCache(name, String.class, String.class);
             if (jcache == null) {
                 jcache = manager.createCache(
                         name,
@@ -75,10 +92,10 @@ final class ObservedCaches {
             }
             id = info.id();
         } else {
-            Outcome created = store.execute(new Command.CreateCache(CacheDefinition.named(name)));
+            Outcome created = store.execute(new Command.CreateCache(CacheDefinition.named(name).withPartitioned(partitioned)));
             id = created.held() ? created.afterVersion() : created.beforeVersion();
         }
-        ListenerChecker watch = new ListenerChecker(name);
+        ListenerChecker watch = new ListenerChecker(name, !partitioned);
         Open opened = new Open(id, watch, store.subscribe(id, watch), jcache);
         open.put(name, opened);
         return opened;

@@ -55,6 +55,8 @@ final class OperationMix {
         CLEAR(Group.MANY, 1),
         NEAR_GET(Group.NEAR, 25),
         NEAR_PUT(Group.NEAR, 3),
+        /** A linearizable read through the near cache that a process's workers share. Only on partitioned caches. */
+        LEASED_GET(Group.NEAR, 0),
         JCACHE_GET(Group.JCACHE, 25),
         JCACHE_PUT(Group.JCACHE, 3),
         JCACHE_REMOVE(Group.JCACHE, 1),
@@ -88,26 +90,46 @@ final class OperationMix {
     record Step(Action action, int slot, long ttlMillis) {}
 
     private static final Action[] ACTIONS = Action.values();
+    private static final int LEASED_WEIGHT = 2_000;
     private static final long SHORTEST_TTL_MILLIS = 200;
     private static final long LONGEST_TTL_MILLIS = 2_000;
 
     private final Random random;
     private final int weights;
+    private final boolean partitioned;
 
     OperationMix(long seed) {
+        this(seed, false);
+    }
+
+    OperationMix(long seed, boolean partitioned) {
+        this.partitioned = partitioned;
         random = new Random(seed);
         int sum = 0;
         for (Action action : ACTIONS) {
-            sum += action.weight;
+            sum += weight(action);
         }
         weights = sum;
+    }
+
+    /** All generations share a partitioned cache, so it is never cleared. */
+    private int weight(Action action) {
+        if (!partitioned) {
+            return action.weight;
+        }
+        return switch (action) {
+            case LEASED_GET -> LEASED_WEIGHT;
+            case NEAR_PUT -> 3 * action.weight;
+            case CLEAR -> 0;
+            default -> action.weight;
+        };
     }
 
     Step next() {
         int drawn = random.nextInt(weights);
         int i = 0;
-        while (drawn >= ACTIONS[i].weight) {
-            drawn -= ACTIONS[i].weight;
+        while (drawn >= weight(ACTIONS[i])) {
+            drawn -= weight(ACTIONS[i]);
             i++;
         }
         return new Step(

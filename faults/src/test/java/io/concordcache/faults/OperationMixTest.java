@@ -34,7 +34,7 @@ class OperationMixTest {
         }
         for (OperationMix.Action action : OperationMix.Action.values()) {
             int expected = count * action.weight() / weights;
-            assertThat(counts.get(action)).isBetween(expected * 8 / 10, expected * 12 / 10);
+            assertThat(counts.getOrDefault(action, 0)).isBetween(expected * 8 / 10, expected * 12 / 10);
         }
     }
 }

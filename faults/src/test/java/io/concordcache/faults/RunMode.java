@@ -10,7 +10,9 @@ enum RunMode {
     /** Several hours, in parts that each use a new cluster. */
     NIGHTLY(900, 500, 3_000_000, 6_000, 90_000),
     /** One long-lived cluster without restarts, to find leaks. */
-    SOAK(86_400, 1, 1, 4_000, 20_000);
+    SOAK(86_400, 1, 1, 4_000, 20_000),
+    /** A few minutes on partitioned caches, while shards are added and removed. */
+    SHARDS(420, 20, 1_000_000, 3_500, 6_000);
 
     private final long seconds;
     private final int faults;
@@ -28,7 +30,7 @@ enum RunMode {
 
     /** Returns the size of one part. */
     FaultRun.Amount part() {
-        return this == QUICK ? enough() : FaultRun.Amount.ofSeconds(seconds);
+        return this == QUICK || this == SHARDS ? enough() : FaultRun.Amount.ofSeconds(seconds);
     }
 
     /** Returns the minimum that a run must reach to pass. */
@@ -45,7 +47,11 @@ enum RunMode {
     }
 
     List<Fault.Kind> kinds() {
+        if (this == SHARDS) {
+            return ShardDriver.KINDS;
+        }
         return Arrays.stream(Fault.Kind.values())
+                .filter(kind -> !kind.needsShards())
                 .filter(kind -> this != SOAK || !kind.endsProcesses())
                 .filter(kind -> this != QUICK || !kind.isLong())
                 .toList();

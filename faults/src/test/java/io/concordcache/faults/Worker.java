@@ -45,7 +45,7 @@ final class Worker implements Runnable {
     /** The maximum duration of a write. */
     private static final long MOMENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final int COPIES = 1_000;
+    private static final NearBounds NEAR_BOUNDS = new NearBounds(1_000, COPY_AGE);
     /** Separates a value from its padding. */
     private static final String PADDING = "~";
     /** Multi-key caches are cleared in one of this many generations. */
@@ -61,13 +61,15 @@ final class Worker implements Runnable {
     /** A cached read, valid while the key's revision is unchanged. */
     private record Remembered(long revision, @Nullable Entry entry) {}
 
+    private record ReaderKey(long cache, boolean isNear) {}
+
     /** Whether the last near read of a client was of level {@code session}. */
     private boolean readsCopies;
 
     private final String session;
     private final Context place;
     private final OperationMix mix;
-    private final Map<Long, EntryReader> readers = new HashMap<>();
+    private final Map<ReaderKey, EntryReader> readers = new HashMap<>();
     private final Map<Bytes, Remembered> remembered = new HashMap<>();
     private OperationJournal journal;
     private long epoch;
@@ -204,6 +206,8 @@ final class Worker implements Runnable {
                 case GET_ALL -> getAll(key);
                 case PUT_ALL -> putAll(key);
                 case CLEAR -> clear(key);
+                case LEASED_GET ->
+                    read(place.caches.sharedReader(cache(key), NEAR_BOUNDS), key, ReadLevel.LINEARIZABLE);
                 case NEAR_GET -> near(key);
                 case JCACHE_GET -> jcacheGet(key);
                 case JCACHE_PUT -> jcachePut(key);
@@ -258,15 +262,9 @@ final class Worker implements Runnable {
     }
 
     private EntryReader reader(Key key) {
-        long cache = cache(key);
         return readers.computeIfAbsent(
-                cache,
-                id -> place.store()
-                        .reader(
-                                id,
-                                place.isClient && key.group() == OperationMix.Group.NEAR
-                                        ? new NearBounds(COPIES, COPY_AGE)
-                                        : null));
+                new ReaderKey(cache(key), place.isClient && key.group() == OperationMix.Group.NEAR),
+                of -> place.store().reader(of.cache, of.isNear ? NEAR_BOUNDS : null));
     }
 
     static Bytes bytes(String text) {
@@ -297,7 +295,10 @@ final class Worker implements Runnable {
     }
 
     private @Nullable Entry read(Key key, ReadLevel level) {
-        EntryReader reader = reader(key);
+        return read(reader(key), key, level);
+    }
+
+    private @Nullable Entry read(EntryReader reader, Key key, ReadLevel level) {
         Op read = Op.begun(session, Op.Kind.GET, key.name(), System.nanoTime()).with("level", level.name());
         Entry entry = call(
                         read.began(),
@@ -390,13 +391,23 @@ final class Worker implements Runnable {
         Outcome outcome = write(List.of(put), () -> place.store().execute(write), key);
         Op ended = put.ended(System.nanoTime(), outcome.held() ? Op.Outcome.OK : Op.Outcome.FAILED);
         if (outcome.held()) {
-            ended = ended.with("version", outcome.afterVersion()).with("index", outcome.afterVersion());
+            ended = ended.with("version", outcome.afterVersion()).with("index", index(outcome));
         }
         if (returning == Command.Returning.VALUE_BEFORE) {
             Bytes before = outcome.beforeValue();
             ended = ended.with("found", before == null ? "" : withoutPadding(before));
         }
         journal.done(List.of(ended));
+    }
+
+    /** Shards have separate logs, so a partitioned cache has no order across keys. */
+    private long index(Outcome outcome) {
+        return place.caches.arePartitioned() ? 0 : outcome.afterVersion();
+    }
+
+    /** On a partitioned cache, each key of a bulk call is an operation of its own. */
+    private long nextCall() {
+        return place.caches.arePartitioned() ? 0 : ++calls;
     }
 
     private void remove(Key key) {
@@ -446,7 +457,7 @@ final class Worker implements Runnable {
         List<Key> keys = new ArrayList<>(all(key));
         Collections.rotate(keys, key.place().slot());
         List<Key> some = keys.subList(0, Math.max(2, keys.size() - 1)); // not always the same
-        long call = ++calls;
+        long call = nextCall();
         long began = System.nanoTime();
         List<Op> puts = new ArrayList<>();
         List<Command.Write> writes = new ArrayList<>();
@@ -468,10 +479,12 @@ final class Worker implements Runnable {
                 key);
         long ended = System.nanoTime();
         List<Op> done = new ArrayList<>();
-        for (Op put : puts) {
-            done.add(put.ended(ended, Op.Outcome.OK)
-                    .with("version", first.afterVersion())
-                    .with("index", first.afterVersion()));
+        for (int i = 0; i < puts.size(); i++) {
+            Outcome outcome = place.caches.arePartitioned() ? outcomes.get(i) : first;
+            done.add(puts.get(i)
+                    .ended(ended, Op.Outcome.OK)
+                    .with("version", outcome.afterVersion())
+                    .with("index", index(outcome)));
         }
         journal.done(done);
     }
@@ -480,7 +493,7 @@ final class Worker implements Runnable {
         long cache = cache(key);
         List<Key> keys = all(key);
         List<Bytes> names = keys.stream().map(each -> bytes(each.name())).toList();
-        long call = ++calls;
+        long call = nextCall();
         long began = System.nanoTime();
         List<Entry> entries =
                 call(began, () -> place.store().getAll(cache, names, ReadLevel.LINEARIZABLE), this::readFailed);
