@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** One run of a cluster under load and faults, from startup to the report. */
 final class FaultRun {
     private static final int WORKERS = 4;
-    private static final int SHARDED_WORKERS = 8;
+    /** The target ratio of near-cache reads to other calls on partitioned caches. */
+    private static final int LEASED_READS_PER_CALL = 10;
+
     private static final long RECOVERY_SECONDS = Long.getLong("faults.patience", 30);
     private static final long EQUAL_SECONDS = 60;
     /** Every operation has completed or timed out after this time. */
@@ -226,9 +228,13 @@ final class FaultRun {
     }
 
     private void load(String id) {
-        int workers = settings.sharded ? SHARDED_WORKERS : WORKERS;
-        long pause = TimeUnit.SECONDS.toNanos(1) * workers * callers().size() / settings.rate;
-        nodes.ask(id, "load " + workers + " " + pause);
+        long pause = TimeUnit.SECONDS.toNanos(1) * WORKERS * callers().size() / settings.rate;
+        if (settings.sharded) {
+            nodes.ask(id, "load " + WORKERS + " " + pause * LEASED_READS_PER_CALL + " " + OperationMix.Profile.PARTITIONED);
+            nodes.ask(id, "load " + WORKERS + " " + pause + " " + OperationMix.Profile.LEASED_READS);
+        } else {
+            nodes.ask(id, "load " + WORKERS + " " + pause);
+        }
     }
 
     /** Requests a thread dump from each process, to diagnose hangs. */

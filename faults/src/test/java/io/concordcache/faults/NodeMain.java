@@ -183,7 +183,11 @@ final class NodeMain {
     private String answer(String[] words) {
         try {
             return switch (words[1]) {
-                case "load" -> load(Integer.parseInt(words[2]), Long.parseLong(words[3]));
+                case "load" -> 
+                    load(
+                            Integer.parseInt(words[2]),
+                            Long.parseLong(words[3]),
+                            words.length > 4 ? OperationMix.Profile.valueOf(words[4]) : OperationMix.Profile.ORDINARY);
                 case "application" -> application(words[2], Path.of(words[3]));
                 case "stop" -> stop();
                 case "probe" -> probe();
@@ -243,15 +247,15 @@ final class NodeMain {
         }
     }
 
-    private Worker worker(String session, long pauseNanos) {
+    private Worker worker(String session, long pauseNanos, OperationMix.Profile profile) {
         Worker.Context place =
                 new Worker.Context(caches, keys, arguments.role.equals("client"), arguments.journals, pauseNanos);
-        return new Worker(session, place, new OperationMix(arguments.seed + session.hashCode(), caches.arePartitioned()));
+        return new Worker(session, place, new OperationMix(arguments.seed + session.hashCode(), profile));
     }
 
     /** Runs a task on a one-off worker. */
     private String single(Function<Worker, String> task) {
-        Worker worker = worker(arguments.session + "t" + singles.incrementAndGet(), 0);
+        Worker worker = worker(arguments.session + "t" + singles.incrementAndGet(), 0, OperationMix.Profile.ORDINARY);
         try {
             return task.apply(worker);
         } finally {
@@ -259,10 +263,10 @@ final class NodeMain {
         }
     }
 
-    private synchronized String load(int count, long pauseNanos) {
+    private synchronized String load(int count, long pauseNanos, OperationMix.Profile profile) {
         for (int i = 1; i <= count; i++) {
-            String session = arguments.session + "w" + i;
-            Worker worker = worker(session, pauseNanos);
+            String session = arguments.session + "w" + (workers.size() + 1);
+            Worker worker = worker(session, pauseNanos, profile);
             Thread thread = new Thread(worker, session);
             workers.add(worker);
             threads.add(thread);

@@ -35,6 +35,14 @@ final class OperationMix {
         }
     }
 
+    /** Selects the actions of a worker. */
+    enum Profile {
+        ORDINARY,
+        /** All generations share a partitioned cache, so it is never cleared. */
+        PARTITIONED,
+        LEASED_READS
+    }
+
     /** An operation and its relative frequency. */
     enum Action {
         GET(Group.SINGLE, 60),
@@ -55,7 +63,7 @@ final class OperationMix {
         CLEAR(Group.MANY, 1),
         NEAR_GET(Group.NEAR, 25),
         NEAR_PUT(Group.NEAR, 3),
-        /** A linearizable read through the near cache that a process's workers share. Only on partitioned caches. */
+        /** A linearizable read through the near cache that a process's workers share. */
         LEASED_GET(Group.NEAR, 0),
         JCACHE_GET(Group.JCACHE, 25),
         JCACHE_PUT(Group.JCACHE, 3),
@@ -90,20 +98,20 @@ final class OperationMix {
     record Step(Action action, int slot, long ttlMillis) {}
 
     private static final Action[] ACTIONS = Action.values();
-    private static final int LEASED_WEIGHT = 2_000;
+    private static final int LEASED_BURST = 16;
     private static final long SHORTEST_TTL_MILLIS = 200;
     private static final long LONGEST_TTL_MILLIS = 2_000;
 
     private final Random random;
     private final int weights;
-    private final boolean partitioned;
+    private final Profile profile;
 
     OperationMix(long seed) {
-        this(seed, false);
+        this(seed, Profile.ORDINARY);
     }
 
-    OperationMix(long seed, boolean partitioned) {
-        this.partitioned = partitioned;
+    OperationMix(long seed, Profile profile) {
+        this.profile = profile;
         random = new Random(seed);
         int sum = 0;
         for (Action action : ACTIONS) {
@@ -112,17 +120,17 @@ final class OperationMix {
         weights = sum;
     }
 
-    /** All generations share a partitioned cache, so it is never cleared. */
     private int weight(Action action) {
-        if (!partitioned) {
-            return action.weight;
-        }
-        return switch (action) {
-            case LEASED_GET -> LEASED_WEIGHT;
-            case NEAR_PUT -> 3 * action.weight;
-            case CLEAR -> 0;
-            default -> action.weight;
+        return switch (profile) {
+            case ORDINARY -> action.weight;
+            case PARTITIONED -> action == Action.CLEAR ? 0 : action == Action.NEAR_PUT ? 3 * action.weight : action.weight;
+            case LEASED_READS -> action == Action.LEASED_GET ? 1 : 0;
         };
+    }
+
+    /** Returns the number of steps between two pauses. A near-cache read takes far less time than a thread needs to wake up. */
+    int burst() {
+        return profile == Profile.LEASED_READS ? LEASED_BURST : 1;
     }
 
     Step next() {

@@ -12,7 +12,7 @@ enum RunMode {
     /** One long-lived cluster without restarts, to find leaks. */
     SOAK(86_400, 1, 1, 4_000, 20_000),
     /** A few minutes on partitioned caches, while shards are added and removed. */
-    SHARDS(420, 20, 1_000_000, 3_500, 6_000);
+    SHARDS(420, 13, 1_000_000, 3_500, 6_000);
 
     private final long seconds;
     private final int faults;

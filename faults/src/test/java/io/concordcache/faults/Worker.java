@@ -105,9 +105,12 @@ final class Worker implements Runnable {
                 continue;
             }
             // Do not catch up on missed operations: a burst after a fault would distort the recovery.
-            next = Math.max(next + place.pauseNanos, now - place.pauseNanos);
-            advanceGeneration(now);
-            step(mix.next());
+            long pause = place.pauseNanos * mix.burst();
+            next = Math.max(next + pause, now - pause);
+            for (int i = 0; i < mix.burst() && !ends; i++) {
+                advanceGeneration(System.nanoTime());
+                step(mix.next());
+            }
         }
         close();
     }
