@@ -18,7 +18,7 @@ final class Main {
     private static final int APPLICATIONS = 2;
     private static final int MOST_PARTS = 24;
     private static final int RATE = 2_400;
-    private static final int SHARDS_RATE = 12_000;
+    private static final int SHARDS_RATE = 6_000;
     private static final long CANARY_SECONDS = 240;
 
     private RunMode mode = RunMode.QUICK;
