@@ -38,7 +38,7 @@ class FaultPlanTest {
 
     @Test
     void onlyPausesAreOccasionallyLong() {
-        List<Fault> faults = faults(1, 2_000);
+        List<Fault> faults = faults(1, 4_000);
         assertThat(faults).allMatch(fault -> fault.lengthMillis() >= 200 && fault.restMillis() >= 200);
         assertThat(faults)
                 .filteredOn(fault -> fault.lengthMillis() > 2_500)
