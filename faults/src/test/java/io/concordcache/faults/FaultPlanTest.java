@@ -38,7 +38,7 @@ class FaultPlanTest {
 
     @Test
     void onlyPausesAreOccasionallyLong() {
-        List<Fault> faults = faults(1, 2_000);
+        List<Fault> faults = faults(1, 4_000);
         assertThat(faults).allMatch(fault -> fault.lengthMillis() >= 200 && fault.restMillis() >= 200);
         assertThat(faults)
                 .filteredOn(fault -> fault.lengthMillis() > 2_500)
@@ -67,7 +67,8 @@ class FaultPlanTest {
         assertThat(EnumSet.copyOf(RunMode.SOAK.kinds()))
                 .contains(Fault.Kind.STOP_LEADER)
                 .doesNotContain(Fault.Kind.KILL_ALL, Fault.Kind.REPLACE);
-        assertThat(RunMode.NIGHTLY.kinds()).containsExactlyElementsOf(ALL);
+        assertThat(RunMode.NIGHTLY.kinds())
+                .containsExactlyElementsOf(ALL.stream().filter(kind -> !kind.needsShards()).toList());
     }
 
     @Test

@@ -35,6 +35,14 @@ final class OperationMix {
         }
     }
 
+    /** Selects the actions of a worker. */
+    enum Profile {
+        ORDINARY,
+        /** All generations share a partitioned cache, so it is never cleared. */
+        PARTITIONED,
+        LEASED_READS
+    }
+
     /** An operation and its relative frequency. */
     enum Action {
         GET(Group.SINGLE, 60),
@@ -55,6 +63,8 @@ final class OperationMix {
         CLEAR(Group.MANY, 1),
         NEAR_GET(Group.NEAR, 25),
         NEAR_PUT(Group.NEAR, 3),
+        /** A linearizable read through the near cache that a process's workers share. */
+        LEASED_GET(Group.NEAR, 0),
         JCACHE_GET(Group.JCACHE, 25),
         JCACHE_PUT(Group.JCACHE, 3),
         JCACHE_REMOVE(Group.JCACHE, 1),
@@ -88,26 +98,46 @@ final class OperationMix {
     record Step(Action action, int slot, long ttlMillis) {}
 
     private static final Action[] ACTIONS = Action.values();
+    private static final int LEASED_BURST = 16;
     private static final long SHORTEST_TTL_MILLIS = 200;
     private static final long LONGEST_TTL_MILLIS = 2_000;
 
     private final Random random;
     private final int weights;
+    private final Profile profile;
 
     OperationMix(long seed) {
+        this(seed, Profile.ORDINARY);
+    }
+
+    OperationMix(long seed, Profile profile) {
+        this.profile = profile;
         random = new Random(seed);
         int sum = 0;
         for (Action action : ACTIONS) {
-            sum += action.weight;
+            sum += weight(action);
         }
         weights = sum;
+    }
+
+    private int weight(Action action) {
+        return switch (profile) {
+            case ORDINARY -> action.weight;
+            case PARTITIONED -> action == Action.CLEAR ? 0 : action == Action.NEAR_PUT ? 3 * action.weight : action.weight;
+            case LEASED_READS -> action == Action.LEASED_GET ? 1 : 0;
+        };
+    }
+
+    /** Returns the number of steps between two pauses. A near-cache read takes far less time than a thread needs to wake up. */
+    int burst() {
+        return profile == Profile.LEASED_READS ? LEASED_BURST : 1;
     }
 
     Step next() {
         int drawn = random.nextInt(weights);
         int i = 0;
-        while (drawn >= ACTIONS[i].weight) {
-            drawn -= ACTIONS[i].weight;
+        while (drawn >= weight(ACTIONS[i])) {
+            drawn -= weight(ACTIONS[i]);
             i++;
         }
         return new Step(
