@@ -262,7 +262,9 @@ final class PartitionData {
         if (!repair.adopt().isEmpty()) {
             addSlots(partition, repair.adopt(), stamp);
         }
-        changes.add(marker(Change.Kind.SLOTS_CLEARED, stamp));
+        if (!repair.discard().isEmpty() || !repair.adopt().isEmpty()) {
+            changes.add(marker(Change.Kind.SLOTS_CLEARED, stamp));
+        }
         return HELD;
     }
 

@@ -225,6 +225,11 @@ public final class RebalanceRound {
         boolean changed = false;
         for (ShardState.PartitionState cache : view.caches()) {
             long id = cache.info().id();
+            if (!view.ownerless(id).isEmpty()) {
+                // A discard may be applied but not acknowledged. An empty repair waits for the leases that could still serve its slots.
+                view.reachable()
+                        .forEach(shard -> mover.require(shard, new ShardCommand.Repair(epoch, id, SlotSet.NONE, SlotSet.NONE, 0)));
+            }
             for (Topology.Shard shard : view.reachable()) {
                 SlotSet discard = view.contested(id).intersection(view.owned(shard.id(), id));
                 SlotSet adopt = view.ownerless(id).intersection(view.placement().shareOf(shard.id()));

@@ -1,5 +1,10 @@
 package io.concordcache.raft.shard.plan;
 
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.SlotChunk;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.Outcome;
@@ -126,6 +131,41 @@ class RebalanceRoundTest {
         assertThat(runUntilIdle()).isEmpty();
         assertThat(added.owned(partitionId)).isEqualTo(share);
         assertThat(home.owned(partitionId)).isEqualTo(SlotSet.ALL.minus(share));
+    }
+
+    @Test
+    void aRepairWaitsForTheLeasesOfSlotsThatAnEarlierRoundDiscarded() {
+        add();
+        runUntilIdle();
+        SlotSet share = added.owned(partitionId);
+        cluster.caches.clear(); // the model would reject the lost entries
+        cluster.apply(added, new ShardCommand.Repair(added.identity().epoch(), partitionId, SlotSet.NONE, share, 0));
+        change(TopologyChanges::repair);
+        ShardPort real = network.newPort();
+        List<String> repairs = new ArrayList<>();
+        ShardPort recording = new ShardPort() {
+            @Override
+            public Outcome execute(Topology.Shard shard, Command command) {
+                if (command instanceof Command.Sharding sharding && sharding.step() instanceof ShardCommand.Repair repair) {
+                    repairs.add(shard.name() + (repair.adopt().isEmpty() ? " waits" : " adopts"));
+                }
+                return real.execute(shard, command);
+            }
+
+            @Override
+            public ShardState state(Topology.Shard shard) {
+                return real.state(shard);
+            }
+
+            @Override
+            public SlotChunk export(Topology.Shard shard, long partition, long move, Bytes after) {
+                return real.export(shard, partition, move, after);
+            }
+        };
+
+        var unused = new RebalanceRound(recording, MoveLimits.INITIAL, topology -> true).run();
+
+        assertThat(repairs).containsExactly("home waits", added.name + " waits", added.name + " adopts");
     }
 
     @Test
