@@ -67,7 +67,8 @@ final class CacheRoutes {
         Map<String, CacheMetrics> counted = metricsByCache();
         List<Map<String, @Nullable Object>> caches = new ArrayList<>();
         List<CacheInfo> visible = store.caches().stream()
-                .filter(info -> !request.caller().roles(info.definition().name()).isEmpty())
+                .filter(info ->
+                        !request.caller().roles(info.definition().name()).isEmpty())
                 .toList();
         ShardOverview shards = shardsOf(visible);
         for (CacheInfo info : visible) {
@@ -134,7 +135,8 @@ final class CacheRoutes {
     }
 
     private AdminResponse create(HttpRequest request) throws IOException {
-        JsonObject body = Json.object(request.jsonBody(), Set.of("name", "maxEntries", "maxBytes", "ttl", "partitioned"));
+        JsonObject body =
+                Json.object(request.jsonBody(), Set.of("name", "maxEntries", "maxBytes", "ttl", "partitioned"));
         Boolean partitioned = Json.bool(body, "partitioned");
         String ttl = Json.optionalString(body, "ttl");
         CacheDefinition given = CacheText.definition(

@@ -79,11 +79,16 @@ final class ShardOverview {
                 .problem();
         Long slotsToMove = isComplete() ? slotsToMove() : null;
         return Json.object(
-                "shards", view.topology().shards().stream().map(this::toJson).toList(),
-                "rebalancing", !view.topology().isSettled() || (slotsToMove != null && slotsToMove > 0),
-                "slotsToMove", slotsToMove,
-                "progress", slotsToMove == null ? null : progress(slotsToMove),
-                "problem", problem.isEmpty() ? null : problem);
+                "shards",
+                view.topology().shards().stream().map(this::toJson).toList(),
+                "rebalancing",
+                !view.topology().isSettled() || (slotsToMove != null && slotsToMove > 0),
+                "slotsToMove",
+                slotsToMove,
+                "progress",
+                slotsToMove == null ? null : progress(slotsToMove),
+                "problem",
+                problem.isEmpty() ? null : problem);
     }
 
     private Map<String, @Nullable Object> toJson(Topology.Shard shard) {
@@ -109,7 +114,9 @@ final class ShardOverview {
     }
 
     private static @Nullable Long sum(@Nullable ShardState state, ToLongFunction<ShardState.PartitionState> figure) {
-        return state == null ? null : state.partitions().stream().mapToLong(figure).sum();
+        return state == null
+                ? null
+                : state.partitions().stream().mapToLong(figure).sum();
     }
 
     private String whyUnreachable(Topology.Shard shard) {
@@ -121,7 +128,9 @@ final class ShardOverview {
         }
         ShardConnection connection = router.directory().find(shard.id());
         StoreException failure = connection == null ? null : connection.failure();
-        return failure == null ? "no response within " + TIMEOUT.toMillis() + " ms" : String.valueOf(failure.getMessage());
+        return failure == null
+                ? "no response within " + TIMEOUT.toMillis() + " ms"
+                : String.valueOf(failure.getMessage());
     }
 
     private long slotsOfAllCaches(SlotSet slots) {
@@ -144,7 +153,9 @@ final class ShardOverview {
     private @Nullable Double progress(long slotsToMove) {
         List<Topology.Shard> shards = view.topology().shards();
         SlotPlacement withAll = new SlotPlacement(view.topology()
-                .next(shards.stream().map(each -> each.in(Topology.State.ACTIVE)).toList()));
+                .next(shards.stream()
+                        .map(each -> each.in(Topology.State.ACTIVE))
+                        .toList()));
         long planned = shards.stream()
                 .filter(each -> each.state() != Topology.State.ACTIVE)
                 .mapToLong(each -> slotsOfAllCaches(withAll.shareOf(each.id())))

@@ -41,7 +41,8 @@ class MonitoringIT {
             var made = port.store().execute(new Command.CreateCache(CacheDefinition.named("orders")));
             assertThat(made.held()).isTrue();
             var partitioned = port.store()
-                    .execute(new Command.CreateCache(CacheDefinition.named("pages").withPartitioned(true)));
+                    .execute(new Command.CreateCache(
+                            CacheDefinition.named("pages").withPartitioned(true)));
             assertThat(partitioned.held()).isTrue();
             Topology first = Topology.INITIAL.next(Topology.INITIAL.shards());
             var home = port.store().execute(new Command.Sharding(new ShardCommand.SetTopology(first)));

@@ -98,7 +98,8 @@ class ShardAccessIT {
         port = opened(AdminPortFixture.start(member, router, directory.resolve("access")));
         operator = connect("operator");
         shards = new ShardAdmin(operator);
-        pages = operator.execute(new Command.CreateCache(CacheDefinition.named("pages").withPartitioned(true)))
+        pages = operator.execute(
+                        new Command.CreateCache(CacheDefinition.named("pages").withPartitioned(true)))
                 .afterVersion();
         KEYS.forEach(key -> assertThat(operator.execute(put(key)).held()).isTrue());
     }
@@ -117,7 +118,8 @@ class ShardAccessIT {
 
     private static LocalCluster startShard(String id, String host) throws IOException {
         Member self = new Member(id, host, LocalCluster.freeMembers(id).get(0).port());
-        SecuritySettings security = SecuritySettings.of(AUTHORITY.write(directory.resolve(id), AUTHORITY.issue(id, host)))
+        SecuritySettings security = SecuritySettings.of(
+                        AUTHORITY.write(directory.resolve(id), AUTHORITY.issue(id, host)))
                 .withAccess(directory.resolve("access"));
         return opened(LocalCluster.start(List.of(self), settings -> settings.with(security)));
     }
@@ -131,7 +133,8 @@ class ShardAccessIT {
 
     /** Replaces the access file, with this line for the home shard's server. */
     private static void grant(String server) throws Exception {
-        String others = """
+        String others =
+                """
                 certificate operator read,write,admin *
                 certificate reader read pages
                 certificate writer write pages
@@ -160,11 +163,12 @@ class ShardAccessIT {
     }
 
     private static void awaitProblem(String words) {
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(Objects.requireNonNull(
-                                shards.view(PATIENCE).states().get(Topology.HOME))
-                        .identity()
-                        .problem())
-                .contains("shard 'east'", "CN=home1", words, "access.file"));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(Objects.requireNonNull(
+                                        shards.view(PATIENCE).states().get(Topology.HOME))
+                                .identity()
+                                .problem())
+                        .contains("shard 'east'", "CN=home1", words, "access.file"));
     }
 
     private static void awaitBalanced() {
@@ -182,7 +186,8 @@ class ShardAccessIT {
     void aMissingGrantIsReportedUntilItIsAdded() throws Exception {
         shards.add("east", east.members());
         awaitProblem("has no role");
-        await().untilAsserted(() -> assertThat(http("reader", "GET", "/v1/shards", null).body())
+        await().untilAsserted(() -> assertThat(
+                        http("reader", "GET", "/v1/shards", null).body())
                 .contains("\"reachable\":false", "has no role"));
 
         grant("certificate 127.0.0.1 read,write *");
@@ -190,7 +195,10 @@ class ShardAccessIT {
 
         grant("certificate 127.0.0.1 read,write,admin *");
         awaitBalanced();
-        assertThat(shards.view(PATIENCE).owned(Topology.HOME, Partition.idOf(pages)).size()).isLessThan(SlotSet.SLOTS);
+        assertThat(shards.view(PATIENCE)
+                        .owned(Topology.HOME, Partition.idOf(pages))
+                        .size())
+                .isLessThan(SlotSet.SLOTS);
         assertAudited("CN=operator", "set the shards to home, east (joining", "done");
         assertAudited("CN=home1", "join a cluster as shard", "failed");
         assertAudited("CN=home1", "join a cluster as shard", "done");
@@ -257,7 +265,8 @@ class ShardAccessIT {
         RoutingStore writer = connect("writer");
         assertThat(writer.directory().readAll(PATIENCE)).hasSize(2);
         for (ShardConnection shard : writer.directory().connections()) {
-            assertForbidden("'admin' on cache 'pages'", () -> shard.store().execute(new Command.DestroyCache(partition)));
+            assertForbidden(
+                    "'admin' on cache 'pages'", () -> shard.store().execute(new Command.DestroyCache(partition)));
         }
         assertForbidden("all caches (*)", () -> new ShardAdmin(owner).remove("east"));
         assertAudited("CN=owner", "set the shards to home, east (leaving", "failed");

@@ -105,7 +105,8 @@ class ShardsIT {
         long partition = Partition.idOf(
                 Objects.requireNonNull(home.store().cache("pages")).id());
         ClusterView view = cluster.view();
-        SlotSet owned = view.owned(Objects.requireNonNull(view.topology().shard(shard)).id(), partition);
+        SlotSet owned =
+                view.owned(Objects.requireNonNull(view.topology().shard(shard)).id(), partition);
         List<String> keys = IntStream.range(0, KEYS)
                 .mapToObj(i -> "k" + i)
                 .filter(key -> owned.containsKey(EntryText.key(EntryText.KeyType.STRING, key)))
@@ -163,7 +164,8 @@ class ShardsIT {
         for (int i = 0; i < 2; i++) {
             JsonObject shard = shard(view, i);
             assertThat(shard.get("slots")).isEqualTo(shard.get("targetSlots"));
-            assertThat(shard.get("entries").getAsInt()).isEqualTo(keysOf(shard.get("name").getAsString()).size());
+            assertThat(shard.get("entries").getAsInt())
+                    .isEqualTo(keysOf(shard.get("name").getAsString()).size());
             assertThat(metric(ports.get(i), "concord_cache_slots", "pages"))
                     .isEqualTo(shard.get("slots").getAsDouble());
             assertThat(metric(ports.get(i), "concord_cache_entries", "pages"))
@@ -187,9 +189,12 @@ class ShardsIT {
         for (String key : List.of(keysOf("home").get(0), keysOf("east").get(0))) {
             String entry = PAGES + "/entries/" + key;
             String version = json(home.get(entry)).get("version").getAsString();
-            assertThat(home.call("PUT", entry, "1", "If-Match", version).status()).isEqualTo(200);
+            assertThat(home.call("PUT", entry, "1", "If-Match", version).status())
+                    .isEqualTo(200);
             assertProblem(home.call("PUT", entry, "2", "If-Match", version), 412, "version-differs");
-            assertThat(json(home.call("PUT", entry + "/ttl?ttl=1h", null)).get("ttlMillis").getAsLong())
+            assertThat(json(home.call("PUT", entry + "/ttl?ttl=1h", null))
+                            .get("ttlMillis")
+                            .getAsLong())
                     .isBetween(3_500_000L, 3_700_000L);
             assertThat(home.get(entry + "?level=eventual").status()).isEqualTo(200);
             assertThat(home.call("DELETE", entry, null).status()).isEqualTo(204);
@@ -239,7 +244,8 @@ class ShardsIT {
         assertProblem(fill(PAGES), 504, "outcome-unknown");
         for (String key : served) {
             assertThat(home.get(PAGES + "/entries/" + key).status()).isEqualTo(200);
-            assertThat(home.call("PUT", PAGES + "/entries/" + key, "1").status()).isEqualTo(200);
+            assertThat(home.call("PUT", PAGES + "/entries/" + key, "1").status())
+                    .isEqualTo(200);
         }
         assertThat(home.get("/health/ready").status()).isEqualTo(200);
         assertThat(json(home.get("/v1/caches")).getAsJsonArray("caches")).hasSize(2);

@@ -61,7 +61,8 @@ final class Servers implements AutoCloseable {
                 return;
             } catch (IOException e) {
                 if (server.waitFor(100, TimeUnit.MILLISECONDS) || System.nanoTime() - deadline > 0) {
-                    throw new IOException("the server " + address + " did not start: " + Files.readString(log(address)), e);
+                    throw new IOException(
+                            "the server " + address + " did not start: " + Files.readString(log(address)), e);
                 }
             }
         }
@@ -83,14 +84,16 @@ final class Servers implements AutoCloseable {
         if (closed) {
             throw new IOException("the example is shutting down");
         }
-        ProcessBuilder builder = new ProcessBuilder(installation.resolve("bin/concord").toString());
+        ProcessBuilder builder =
+                new ProcessBuilder(installation.resolve("bin/concord").toString());
         builder.command().addAll(arguments);
         // The user's settings may be those of a real cluster.
         builder.environment().keySet().removeIf(name -> name.startsWith("CONCORD_"));
         builder.environment().put("CONCORD_JAVA_OPTS", "-Xmx256m");
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        Process process =
-                builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        Process process = builder.redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         processes.add(process);
         return process;
     }

@@ -130,11 +130,14 @@ final class FaultInjector {
             case CUT_CLIENT -> cut(target, links(List.of(target), nodes.members()), fault);
             case CUT_SHARD -> {
                 List<String> shard = nodes.shardOf(target);
-                List<String> others = nodes.members().stream().filter(id -> !shard.contains(id)).toList();
+                List<String> others = nodes.members().stream()
+                        .filter(id -> !shard.contains(id))
+                        .toList();
                 yield cut(String.join(" ", shard), links(shard, others), fault);
             }
             case CUT_CLIENT_SHARD -> {
-                String client = nodes.clients().get(fault.strength() < 0.5 ? 0 : nodes.clients().size() - 1);
+                String client = nodes.clients()
+                        .get(fault.strength() < 0.5 ? 0 : nodes.clients().size() - 1);
                 yield cut(client + " " + target, links(List.of(client), nodes.shardOf(target)), fault);
             }
             case LOSS -> loss(fault);

@@ -68,7 +68,8 @@ class FaultPlanTest {
                 .contains(Fault.Kind.STOP_LEADER)
                 .doesNotContain(Fault.Kind.KILL_ALL, Fault.Kind.REPLACE);
         assertThat(RunMode.NIGHTLY.kinds())
-                .containsExactlyElementsOf(ALL.stream().filter(kind -> !kind.needsShards()).toList());
+                .containsExactlyElementsOf(
+                        ALL.stream().filter(kind -> !kind.needsShards()).toList());
     }
 
     @Test

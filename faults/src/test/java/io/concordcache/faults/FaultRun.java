@@ -218,8 +218,9 @@ final class FaultRun {
             shards.start();
         }
         callers().forEach(this::load);
-        out.println(nodes.members().size() + " members and " + settings.clients + " clients run, and " + settings.applications
-                + " applications with Hibernate, seed " + settings.seed + ", read leases: " + settings.lease.text());
+        out.println(nodes.members().size() + " members and " + settings.clients + " clients run, and "
+                + settings.applications + " applications with Hibernate, seed " + settings.seed + ", read leases: "
+                + settings.lease.text());
     }
 
     /** Returns the processes that run workers. Only clients can use a partitioned cache. */
@@ -230,7 +231,9 @@ final class FaultRun {
     private void load(String id) {
         long pause = TimeUnit.SECONDS.toNanos(1) * WORKERS * callers().size() / settings.rate;
         if (settings.sharded) {
-            nodes.ask(id, "load " + WORKERS + " " + pause * LEASED_READS_PER_CALL + " " + OperationMix.Profile.PARTITIONED);
+            nodes.ask(
+                    id,
+                    "load " + WORKERS + " " + pause * LEASED_READS_PER_CALL + " " + OperationMix.Profile.PARTITIONED);
             nodes.ask(id, "load " + WORKERS + " " + pause + " " + OperationMix.Profile.LEASED_READS);
         } else {
             nodes.ask(id, "load " + WORKERS + " " + pause);
@@ -423,10 +426,8 @@ final class FaultRun {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(EQUAL_SECONDS);
         List<String> states;
         do {
-            states = members.stream()
-                    .map(id -> nodes.ask(id, "hash"))
-                    .distinct()
-                    .toList();
+            states =
+                    members.stream().map(id -> nodes.ask(id, "hash")).distinct().toList();
             if (states.size() == 1 && states.get(0).matches("[0-9a-f]+ \\d+")) {
                 out.println("all replicas are identical: " + states.get(0) + " entries");
                 return;

@@ -101,8 +101,8 @@ final class Main {
         List<Fault.Kind> asked = kinds == null ? canary.faults() : kinds;
         for (Fault.Kind kind : asked) {
             if (mode == RunMode.SHARDS ? !mode.kinds().contains(kind) : kind.needsShards()) {
-                throw new IllegalArgumentException(
-                        "the fault " + kind.text() + (kind.needsShards() ? " needs" : " is not available with") + " --shards");
+                throw new IllegalArgumentException("the fault " + kind.text()
+                        + (kind.needsShards() ? " needs" : " is not available with") + " --shards");
             }
         }
     }

@@ -42,7 +42,9 @@ final class MoveRecorder {
                     } catch (InvocationTargetException e) {
                         throw e.getCause();
                     }
-                    if (result instanceof Outcome outcome && outcome.held() && arguments[0] instanceof Command.Sharding sharding) {
+                    if (result instanceof Outcome outcome
+                            && outcome.held()
+                            && arguments[0] instanceof Command.Sharding sharding) {
                         applied(sharding.step());
                     }
                     return result;
@@ -70,7 +72,8 @@ final class MoveRecorder {
     static List<Long> read(Path directory) throws IOException {
         List<Long> times = new ArrayList<>();
         try (Stream<Path> files = Files.list(directory)) {
-            for (Path each : files.filter(path -> path.toString().endsWith(SUFFIX)).toList()) {
+            for (Path each :
+                    files.filter(path -> path.toString().endsWith(SUFFIX)).toList()) {
                 Files.readAllLines(each).forEach(line -> times.add(Long.parseLong(line)));
             }
         }

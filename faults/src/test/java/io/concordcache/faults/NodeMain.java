@@ -140,7 +140,9 @@ final class NodeMain {
         this.keys = sharded
                 ? new KeySelector(arguments.baseNanos, arguments.processes, OPERATIONS_PER_PARTITIONED_KEY)
                 : new KeySelector(arguments.baseNanos, arguments.processes);
-        this.shards = sharded ? new ShardCommands(store, arguments.journals.resolve(arguments.session + MoveRecorder.SUFFIX)) : null;
+        this.shards = sharded
+                ? new ShardCommands(store, arguments.journals.resolve(arguments.session + MoveRecorder.SUFFIX))
+                : null;
     }
 
     public static void main(String[] args) throws IOException {
@@ -183,7 +185,7 @@ final class NodeMain {
     private String answer(String[] words) {
         try {
             return switch (words[1]) {
-                case "load" -> 
+                case "load" ->
                     load(
                             Integer.parseInt(words[2]),
                             Long.parseLong(words[3]),
@@ -391,7 +393,9 @@ final class NodeMain {
             List<CacheInfo> infos = new ArrayList<>(
                     shards == null
                             ? store.caches()
-                            : store.shardState().partitions().stream().map(each -> each.info()).toList());
+                            : store.shardState().partitions().stream()
+                                    .map(each -> each.info())
+                                    .toList());
             infos.sort(Comparator.comparing(info -> info.definition().name()));
             for (CacheInfo info : infos) {
                 Map<Bytes, Entry> sorted = new TreeMap<>(Comparator.comparing(Worker::text));

@@ -351,7 +351,8 @@ final class NodeProcesses implements AutoCloseable {
     /** Returns the leader of the highest term that any process knows, or null. */
     @Nullable
     Leader leader() {
-        return leaderKnownTo(Stream.concat(shards.get(0).stream(), clients().stream()).toList());
+        return leaderKnownTo(
+                Stream.concat(shards.get(0).stream(), clients().stream()).toList());
     }
 
     /** Returns the leader of the highest term that these processes of one Raft group know, or null. */

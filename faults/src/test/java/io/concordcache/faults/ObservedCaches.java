@@ -92,7 +92,8 @@ final class ObservedCaches {
             }
             id = info.id();
         } else {
-            Outcome created = store.execute(new Command.CreateCache(CacheDefinition.named(name).withPartitioned(partitioned)));
+            Outcome created = store.execute(
+                    new Command.CreateCache(CacheDefinition.named(name).withPartitioned(partitioned)));
             id = created.held() ? created.afterVersion() : created.beforeVersion();
         }
         ListenerChecker watch = new ListenerChecker(name, !partitioned);

@@ -123,7 +123,8 @@ final class OperationMix {
     private int weight(Action action) {
         return switch (profile) {
             case ORDINARY -> action.weight;
-            case PARTITIONED -> action == Action.CLEAR ? 0 : action == Action.NEAR_PUT ? 3 * action.weight : action.weight;
+            case PARTITIONED ->
+                action == Action.CLEAR ? 0 : action == Action.NEAR_PUT ? 3 * action.weight : action.weight;
             case LEASED_READS -> action == Action.LEASED_GET ? 1 : 0;
         };
     }

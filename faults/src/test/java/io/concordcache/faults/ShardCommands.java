@@ -63,7 +63,11 @@ final class ShardCommands {
         return switch (words[1]) {
             case "await-step" -> moves.awaitStep(words[2], Long.parseLong(words[3]));
             case "add-shard" -> {
-                admin().add(words[2], Arrays.stream(words[3].split(",")).map(Member::parse).toList());
+                admin().add(
+                                words[2],
+                                Arrays.stream(words[3].split(","))
+                                        .map(Member::parse)
+                                        .toList());
                 yield "ok";
             }
             case "remove-shard" -> {
@@ -93,7 +97,9 @@ final class ShardCommands {
     }
 
     private static List<Bytes> ballastKeys(int from, int count) {
-        return IntStream.range(from, from + count).mapToObj(i -> Worker.bytes("ballast" + i)).toList();
+        return IntStream.range(from, from + count)
+                .mapToObj(i -> Worker.bytes("ballast" + i))
+                .toList();
     }
 
     private static Bytes ballastValue(Bytes key) {
@@ -102,14 +108,16 @@ final class ShardCommands {
 
     private String create() {
         for (String name : List.of(STORE_CACHE, JCACHE_CACHE)) {
-            var unused = store.execute(new Command.CreateCache(CacheDefinition.named(name).withPartitioned(true)));
+            var unused = store.execute(
+                    new Command.CreateCache(CacheDefinition.named(name).withPartitioned(true)));
         }
         long id = cacheId();
         for (int from = 0; from < BALLAST_ENTRIES; from += BATCH) {
             var unused = store.executeAll(new Command.Batch(
                     id,
                     ballastKeys(from, BATCH).stream()
-                            .map(key -> new Command.Write(id, key, Condition.ANY, new Mutation.Put(ballastValue(key), Expiry.ETERNAL)))
+                            .map(key -> new Command.Write(
+                                    id, key, Condition.ANY, new Mutation.Put(ballastValue(key), Expiry.ETERNAL)))
                             .toList()));
         }
         return "ok";

@@ -84,7 +84,8 @@ final class ShardDriver {
 
     /** Sends a command to the clients in turn, since one may be down or partitioned. */
     private String ask(String command) {
-        String client = nodes.clients().get(requests.incrementAndGet() % nodes.clients().size());
+        String client =
+                nodes.clients().get(requests.incrementAndGet() % nodes.clients().size());
         return Child.await(nodes.begin(client, command), ANSWER_SECONDS);
     }
 
@@ -157,7 +158,8 @@ final class ShardDriver {
     }
 
     /** Injects a fault right after a step of a move, or without one if no move happens in time. */
-    FaultInjector.Injected inject(FaultInjector injector, Fault fault, FaultInjector.TargetListener told) throws IOException {
+    FaultInjector.Injected inject(FaultInjector injector, Fault fault, FaultInjector.TargetListener told)
+            throws IOException {
         emptyStaleShard(injector);
         FaultInjector.pause(REST_MILLIS);
         Random choices = new Random(fault.at());
@@ -176,21 +178,27 @@ final class ShardDriver {
             return nodes.clients().get(fault.at() % nodes.clients().size());
         }
         int drawn = choices.nextInt(2 * nodes.shards().size());
-        boolean isCoordinator = fault.kind() == Fault.Kind.KILL_COORDINATOR || fault.kind() == Fault.Kind.STOP_COORDINATOR;
-        List<String> chosen = nodes.shards().get(isCoordinator ? 0 : drawn < nodes.shards().size() ? drawn : changing);
+        boolean isCoordinator =
+                fault.kind() == Fault.Kind.KILL_COORDINATOR || fault.kind() == Fault.Kind.STOP_COORDINATOR;
+        List<String> chosen =
+                nodes.shards().get(isCoordinator ? 0 : drawn < nodes.shards().size() ? drawn : changing);
         boolean isFollower = fault.kind().target() == Fault.Target.FOLLOWER;
         List<String> shard = isFollower && chosen.size() == 1 ? nodes.shards().get(1) : chosen;
         String leader = FaultInjector.await("a leader of " + shard, CONVERGE_SECONDS, () -> nodes.leaderKnownTo(shard))
                 .id();
-        return isFollower ? shard.get((shard.indexOf(leader) + 1 + choices.nextInt(shard.size() - 1)) % shard.size()) : leader;
+        return isFollower
+                ? shard.get((shard.indexOf(leader) + 1 + choices.nextInt(shard.size() - 1)) % shard.size())
+                : leader;
     }
 
     private boolean awaitStep(String step) {
         CompletableFuture<String> first = new CompletableFuture<>();
         for (String id : nodes.shards().get(0)) {
-            var unused = nodes.begin(id, "await-step " + step + " " + STEP_MILLIS).thenAccept(first::complete);
+            var unused =
+                    nodes.begin(id, "await-step " + step + " " + STEP_MILLIS).thenAccept(first::complete);
         }
-        return Child.await(first, TimeUnit.MILLISECONDS.toSeconds(STEP_MILLIS) + 1).equals("ok");
+        return Child.await(first, TimeUnit.MILLISECONDS.toSeconds(STEP_MILLIS) + 1)
+                .equals("ok");
     }
 
     /** Checks that the last change completes, with one owner for each slot, and that no client misses any ballast. */
@@ -206,7 +214,8 @@ final class ShardDriver {
         List<Long> moves = MoveRecorder.read(nodes.journals());
         long duringFaults = moves.stream()
                 .map(nanos -> TimeUnit.NANOSECONDS.toMillis(nanos - baseNanos))
-                .filter(at -> faults.stream().anyMatch(fault -> fault.beganMillis() <= at && at <= fault.recoveredMillis()))
+                .filter(at ->
+                        faults.stream().anyMatch(fault -> fault.beganMillis() <= at && at <= fault.recoveredMillis()))
                 .count();
         return String.format(
                 Locale.ROOT,

@@ -515,7 +515,8 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         long now = open.client.loadStamp();
         // Both are safe lower bounds. A client's timestamp may lag by seconds, and the clock has only millisecond
         // resolution.
-        long then = Math.max(mark.stampOf(manager.node().store(), open.client.cacheId()), open.client.backdated(now, mark::age));
+        long then = Math.max(
+                mark.stampOf(manager.node().store(), open.client.cacheId()), open.client.backdated(now, mark::age));
         return beginLoadAt(key, Math.min(now, Math.max(then, createdStamp)));
     }
 

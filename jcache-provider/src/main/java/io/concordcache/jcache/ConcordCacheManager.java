@@ -215,7 +215,8 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     public void keepOnHomeShard(String cacheName) {
         CacheNames.check(cacheName);
         var unused = translatingFailures(
-                cacheName, () -> DefinitionTranslator.request(cacheName, settings).onHomeShard());
+                cacheName,
+                () -> DefinitionTranslator.request(cacheName, settings).onHomeShard());
         homeOnly.add(cacheName);
     }
 
@@ -383,9 +384,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     }
 
     private @Nullable CacheInfo applySettings(String cacheName) {
-        return cacheName.isEmpty()
-                ? null
-                : creator(cacheName).open(DefinitionTranslator.request(cacheName, settings));
+        return cacheName.isEmpty() ? null : creator(cacheName).open(DefinitionTranslator.request(cacheName, settings));
     }
 
     /** Returns the open cache, opening it if it exists in the store; null if it does not exist. */

@@ -259,7 +259,8 @@ public final class DeferredInvalidations {
     /** Returns false if the keys cannot be removed individually. */
     private static boolean invalidate(CacheComponents<?, ?> cache, List<PendingInvalidations.Key> keys) {
         try {
-            cache.writes.invalidateAll(keys.stream().map(PendingInvalidations.Key::key).toList());
+            cache.writes.invalidateAll(
+                    keys.stream().map(PendingInvalidations.Key::key).toList());
             return true;
         } catch (CacheRejectedException | ClassCastException | IllegalStateException e) {
             return false;
@@ -271,7 +272,10 @@ public final class DeferredInvalidations {
             CacheStore store, String cacheName, @Nullable CacheComponents<?, ?> routed, SlotSet slots) {
         try {
             if (routed != null
-                    && routed.client.store().clearSlots(routed.client.cacheId(), slots).held()) {
+                    && routed.client
+                            .store()
+                            .clearSlots(routed.client.cacheId(), slots)
+                            .held()) {
                 return;
             }
             CacheInfo info = store.cache(cacheName);

@@ -1,8 +1,8 @@
 package io.concordcache.jcache;
 
-import java.util.function.LongUnaryOperator;
 import io.concordcache.raft.store.CacheStore;
 import java.time.Duration;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -104,19 +104,26 @@ class PartitionedCacheTest {
     }
 
     private SlotSet slotsOf(String shard, String cache) {
-        return cluster.group(shard).store(member(shard).id()).shardState().partition(partitionId(cache)).owned();
+        return cluster.group(shard)
+                .store(member(shard).id())
+                .shardState()
+                .partition(partitionId(cache))
+                .owned();
     }
 
     private Set<String> keysOn(String shard) {
         SlotSet slots = slotsOf(shard, here.getName());
-        Set<String> keys = KEYS.stream().filter(key -> slots.contains(here.open().binding.slotOf(key))).collect(Collectors.toSet());
+        Set<String> keys = KEYS.stream()
+                .filter(key -> slots.contains(here.open().binding.slotOf(key)))
+                .collect(Collectors.toSet());
         assertThat(keys).as("keys on %s", shard).isNotEmpty();
         return keys;
     }
 
     private Map<String, Integer> iterated() {
         Map<String, Integer> found = new HashMap<>();
-        there.forEach(entry -> assertThat(found.put(entry.getKey(), entry.getValue())).isNull());
+        there.forEach(
+                entry -> assertThat(found.put(entry.getKey(), entry.getValue())).isNull());
         return found;
     }
 
@@ -212,7 +219,8 @@ class PartitionedCacheTest {
         Database database = new Database();
         database.rows.putAll(ENTRIES);
         open(types().readThrough(new SingletonFactory<>(database)));
-        Set<String> removed = Set.of(keysOn("b").iterator().next(), keysOn("home").iterator().next());
+        Set<String> removed =
+                Set.of(keysOn("b").iterator().next(), keysOn("home").iterator().next());
         database.afterRead.set(() -> there.removeAll(removed));
 
         assertThat(here.getAll(KEYS)).isEqualTo(ENTRIES);
@@ -256,7 +264,9 @@ class PartitionedCacheTest {
         Events events = Events.of(here, true);
         Database database = new Database();
         there.close();
-        there = second.createCache(here.getName(), types().writeThrough(new SingletonFactory<>(database)).build())
+        there = second.createCache(
+                        here.getName(),
+                        types().writeThrough(new SingletonFactory<>(database)).build())
                 .unwrap(ConcordCache.class);
         String locked = keysOn("c").iterator().next();
         Gate gate = new Gate();
@@ -289,7 +299,9 @@ class PartitionedCacheTest {
         cleared.putAll(ENTRIES);
         open(types());
         here.putAll(ENTRIES);
-        var composite = first.createCache("composite", ConcordConfiguration.builder(Object.class, Integer.class).build());
+        var composite = first.createCache(
+                "composite",
+                ConcordConfiguration.builder(Object.class, Integer.class).build());
         cluster.awaitBalanced();
         SlotSet downSlots = slotsOf("c", "composite");
         Set<String> down = keysOn("c");
@@ -322,7 +334,8 @@ class PartitionedCacheTest {
             shard.startMember(member("c"));
         }
 
-        await().atMost(Duration.ofSeconds(20)).until(() -> !deferred.hasPending() && !first.store().isDegraded());
+        await().atMost(Duration.ofSeconds(20))
+                .until(() -> !deferred.hasPending() && !first.store().isDegraded());
         await().until(() -> !second.store().isDegraded());
         assertThat(there.get(stale)).isNull();
         assertThat(there.getAll(down)).hasSize(down.size() - 1);

@@ -1,6 +1,5 @@
 package io.concordcache.raft;
 
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -30,6 +29,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -279,7 +279,17 @@ class ArchitectureTest {
     /** One slice per top-level class, in the packages that make up members and clients. */
     private static final SliceAssignment CLASSES = new SliceAssignment() {
         private static final Set<String> PACKAGES = Set.of(
-                "settings", "commit", "ratis", "member", "membership", "client", "near", "evict", "lease", "tls", "shard");
+                "settings",
+                "commit",
+                "ratis",
+                "member",
+                "membership",
+                "client",
+                "near",
+                "evict",
+                "lease",
+                "tls",
+                "shard");
 
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {

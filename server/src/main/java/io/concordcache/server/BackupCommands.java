@@ -22,7 +22,8 @@ final class BackupCommands {
 
     @Command(
             name = "backup",
-            description = "Writes a point-in-time backup of all caches to a file. Partitioned caches are consistent per key only.",
+            description =
+                    "Writes a point-in-time backup of all caches to a file. Partitioned caches are consistent per key only.",
             footerHeading = "%nExamples:%n",
             footer = {"  concord backup monday.concord.gz", "  concord backup monday.concord.gz --servers a:7800,b:7800"
             })

@@ -1,7 +1,6 @@
 package io.concordcache.server;
 
 import io.concordcache.admin.write.CacheUpdater;
-import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
@@ -9,6 +8,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.ReadLevel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

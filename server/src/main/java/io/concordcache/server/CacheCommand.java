@@ -1,7 +1,7 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.shard.route.RoutingStore;
 import picocli.CommandLine.Parameters;
 
 /** A command that operates on one existing cache. */

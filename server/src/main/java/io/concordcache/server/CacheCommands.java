@@ -1,9 +1,7 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.admin.CacheText;
 import io.concordcache.admin.write.CacheUpdater;
-import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
@@ -12,8 +10,10 @@ import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.Definitions;
+import io.concordcache.raft.store.StoreUnavailableException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
@@ -150,8 +150,8 @@ final class CacheCommands {
         int run(RoutingStore store) {
             CacheDefinition given = CacheText.definition(name, maxEntries, maxBytes, timeToLive);
             CacheDefinition merged = CacheResolver.merge(given, store.serverDefinition(name));
-            Outcome created = store.execute(
-                    new io.concordcache.raft.core.Command.CreateCache(partitioned ? merged.withPartitioned(true) : merged));
+            Outcome created = store.execute(new io.concordcache.raft.core.Command.CreateCache(
+                    partitioned ? merged.withPartitioned(true) : merged));
             if (!created.held()) {
                 throw new IllegalArgumentException("cache '" + name + "' already exists");
             }

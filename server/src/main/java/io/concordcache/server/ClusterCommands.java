@@ -1,8 +1,8 @@
 package io.concordcache.server;
 
 import io.concordcache.raft.client.AdminClient;
-import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;

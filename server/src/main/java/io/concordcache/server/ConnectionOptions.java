@@ -1,14 +1,14 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.store.Member;
-import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.raft.client.AdminClient;
-import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.config.CliSettings;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.shard.ShardClients;
+import io.concordcache.raft.shard.route.RoutingStore;
+import io.concordcache.raft.store.Member;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

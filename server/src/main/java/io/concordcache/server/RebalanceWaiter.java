@@ -109,7 +109,8 @@ final class RebalanceWaiter {
         String cause = problem.isEmpty()
                 ? "no problem is reported; check 'concord status', and that the home shard's leader is a 'concord server'"
                 : problem;
-        return new StoreUnavailableException("no progress for " + stallTimeout.toSeconds() + " s: " + cause
-                + ". Any change stays recorded, and continues once the cause is fixed; wait for it with: concord shards rebalance");
+        return new StoreUnavailableException(
+                "no progress for " + stallTimeout.toSeconds() + " s: " + cause
+                        + ". Any change stays recorded, and continues once the cause is fixed; wait for it with: concord shards rebalance");
     }
 }

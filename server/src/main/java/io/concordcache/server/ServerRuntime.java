@@ -1,14 +1,14 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.settings.MemberSettings;
-import io.concordcache.raft.shard.route.RoutingStore;
-import io.concordcache.raft.shard.ShardCoordinator;
-import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.admin.AdminServer;
 import io.concordcache.admin.AdminSettings;
 import io.concordcache.raft.config.ServerSettings;
 import io.concordcache.raft.management.StoreBean;
 import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.shard.ShardClients;
+import io.concordcache.raft.shard.ShardCoordinator;
+import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
 import java.util.concurrent.CountDownLatch;
@@ -43,7 +43,8 @@ final class ServerRuntime implements AutoCloseable {
     @Nullable
     MemberStore start(ServerSettings settings) {
         try {
-            MemberStore started = MemberStore.start(settings.member(), settings::definition, opened -> opened(opened, settings.member()));
+            MemberStore started = MemberStore.start(
+                    settings.member(), settings::definition, opened -> opened(opened, settings.member()));
             return isClosing() ? null : started;
         } catch (StartException | StoreException e) {
             if (isClosing()) {

@@ -125,7 +125,9 @@ final class ShardCommands {
         @Parameters(paramLabel = "NAME", description = "the shard's name")
         private String name;
 
-        @Option(names = "--lost", description = "remove a shard whose servers are permanently lost, without its entries")
+        @Option(
+                names = "--lost",
+                description = "remove a shard whose servers are permanently lost, without its entries")
         private boolean lost;
 
         @Mixin
@@ -146,7 +148,9 @@ final class ShardCommands {
             Topology.Shard shard = view.topology().shard(name);
             if (shard == null) {
                 throw new Main.NotFoundException("there is no shard '" + name + "'; the shards are "
-                        + view.topology().shards().stream().map(Topology.Shard::name).toList());
+                        + view.topology().shards().stream()
+                                .map(Topology.Shard::name)
+                                .toList());
             }
             if (!lost) {
                 admin.remove(name);

@@ -29,7 +29,11 @@ final class ShardTable {
         boolean isDone = view.topology().isSettled()
                 && view.isBalanced()
                 && view.reachable().equals(view.topology().shards());
-        return isDone ? "" : Objects.requireNonNull(view.states().get(Topology.HOME)).identity().problem();
+        return isDone
+                ? ""
+                : Objects.requireNonNull(view.states().get(Topology.HOME))
+                        .identity()
+                        .problem();
     }
 
     void print(RecordPrinter output) {
@@ -51,9 +55,12 @@ final class ShardTable {
                 rows,
                 "no shards",
                 RecordPrinter.row(
-                        "balanced", view.topology().isSettled() && view.isBalanced(),
-                        "allow-clock-skew", view.topology().allowClockSkew(),
-                        "coordinator-problem", problem.isEmpty() ? null : problem));
+                        "balanced",
+                        view.topology().isSettled() && view.isBalanced(),
+                        "allow-clock-skew",
+                        view.topology().allowClockSkew(),
+                        "coordinator-problem",
+                        problem.isEmpty() ? null : problem));
     }
 
     /** The topology has no addresses for the home shard. */

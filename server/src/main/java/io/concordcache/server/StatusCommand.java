@@ -37,7 +37,9 @@ final class StatusCommand extends SingleServerCommand {
      * @param error why it cannot serve; null if it has a leader
      */
     private record Report(
-            List<Map<String, @Nullable Object>> members, Map<String, @Nullable Object> summary, @Nullable String error) {
+            List<Map<String, @Nullable Object>> members,
+            Map<String, @Nullable Object> summary,
+            @Nullable String error) {
 
         Report of(Topology.Shard shard) {
             Map<String, @Nullable Object> named = RecordPrinter.row("shard", shard.name());
@@ -100,7 +102,9 @@ final class StatusCommand extends SingleServerCommand {
                         "features-off", featuresOff(status),
                         "memory-warning", status.memoryWarning(),
                         "reported-by", server.member().name()),
-                status.leader() == null ? String.valueOf(Health.of(status, null, null).lastError()) : null);
+                status.leader() == null
+                        ? String.valueOf(Health.of(status, null, null).lastError())
+                        : null);
     }
 
     private Map<String, @Nullable Object> row(MemberStatus member) {
@@ -119,7 +123,8 @@ final class StatusCommand extends SingleServerCommand {
                 "copies", clients == null ? null : clients.copies(),
                 "drops", clients == null ? null : clients.drops(),
                 "awaited", clients == null ? null : clients.waiting());
-        row.putAll(target.output().isJson() ? MemoryColumns.json(member.memory()) : MemoryColumns.table(member.memory()));
+        row.putAll(
+                target.output().isJson() ? MemoryColumns.json(member.memory()) : MemoryColumns.table(member.memory()));
         row.put("problem", member.problem());
         return row;
     }
@@ -129,7 +134,8 @@ final class StatusCommand extends SingleServerCommand {
         RecordPrinter output = target.output();
         if (output.isJson()) {
             reports.forEach(report -> report.members.forEach(row -> row.putAll(report.summary)));
-            output.printRecords(reports.stream().flatMap(report -> report.members.stream()).toList(), "no members");
+            output.printRecords(
+                    reports.stream().flatMap(report -> report.members.stream()).toList(), "no members");
             return;
         }
         for (int i = 0; i < reports.size(); i++) {

@@ -3,7 +3,6 @@ package io.concordcache.server;
 import io.concordcache.admin.EntryText;
 import io.concordcache.admin.write.CacheUpdater;
 import io.concordcache.admin.write.KeyLockedException;
-import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
@@ -13,6 +12,7 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -82,7 +82,8 @@ final class TransferCommands {
             return some;
         }
 
-        private static long write(RoutingStore store, long id, List<Bytes> keys, BufferedWriter out) throws IOException {
+        private static long write(RoutingStore store, long id, List<Bytes> keys, BufferedWriter out)
+                throws IOException {
             List<@Nullable Entry> entries = store.getAll(id, keys, ReadLevel.LINEARIZABLE);
             long written = 0;
             for (int i = 0; i < keys.size(); i++) {

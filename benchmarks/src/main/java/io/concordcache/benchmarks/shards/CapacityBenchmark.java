@@ -29,7 +29,10 @@ final class CapacityBenchmark {
     /** Returns the largest deviation from the mean, as a fraction of the mean. */
     static double imbalance(long[] entries) {
         double mean = Arrays.stream(entries).average().orElseThrow();
-        return Arrays.stream(entries).mapToDouble(each -> Math.abs(each - mean) / mean).max().orElseThrow();
+        return Arrays.stream(entries)
+                .mapToDouble(each -> Math.abs(each - mean) / mean)
+                .max()
+                .orElseThrow();
     }
 
     /** Returns the number of acknowledged entries. */
@@ -38,7 +41,8 @@ final class CapacityBenchmark {
             try {
                 cache.putAll(Workload.entries(held, held + Workload.BATCH));
                 if (held % CHECK_INTERVAL == 0 && !cache.containsKey(Workload.key(held / 2))) {
-                    throw new IllegalStateException("the cache '" + cache.getName() + "' evicts entries, so it never becomes full");
+                    throw new IllegalStateException(
+                            "the cache '" + cache.getName() + "' evicts entries, so it never becomes full");
                 }
             } catch (CacheRejectedException e) {
                 if (!CacheRejectedException.isStoreFull(e)) {

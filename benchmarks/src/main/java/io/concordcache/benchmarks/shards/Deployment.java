@@ -38,7 +38,8 @@ final class Deployment implements AutoCloseable {
         servers = new ArrayList<>(shards.subList(0, 1));
         Server home = shards.get(0);
         home.awaitReady();
-        adminClient = ShardClients.connect(ClientSettings.of(MemberSettings.DEFAULT_CLUSTER_NAME, List.of(home.member())));
+        adminClient =
+                ShardClients.connect(ClientSettings.of(MemberSettings.DEFAULT_CLUSTER_NAME, List.of(home.member())));
         admin = new ShardAdmin(adminClient);
         for (Server shard : shards.subList(1, shards.size())) {
             add(shard);
@@ -46,7 +47,8 @@ final class Deployment implements AutoCloseable {
         }
         URI uri = URI.create("concord://" + home.member().address() + SETTINGS);
         manager = Caching.getCachingProvider(PROVIDER).getCacheManager(uri, null);
-        MutableConfiguration<String, String> types = new MutableConfiguration<String, String>().setTypes(String.class, String.class);
+        MutableConfiguration<String, String> types =
+                new MutableConfiguration<String, String>().setTypes(String.class, String.class);
         ordinary = manager.createCache("ordinary", types);
         partitioned = manager.createCache("partitioned", types);
     }
@@ -70,7 +72,8 @@ final class Deployment implements AutoCloseable {
         long began = System.nanoTime();
         for (ClusterView view = view(); !view.topology().isSettled() || !view.isBalanced(); view = view()) {
             if (System.nanoTime() - began > REBALANCE_TIMEOUT.toNanos()) {
-                throw new IOException("the shards were not balanced within " + REBALANCE_TIMEOUT.toMinutes() + " minutes");
+                throw new IOException(
+                        "the shards were not balanced within " + REBALANCE_TIMEOUT.toMinutes() + " minutes");
             }
             Thread.sleep(200);
         }
@@ -89,7 +92,8 @@ final class Deployment implements AutoCloseable {
     static long[] entries(ClusterView view) {
         return view.topology().shards().stream()
                 .map(shard -> Objects.requireNonNull(view.states().get(shard.id()), "a shard did not respond"))
-                .mapToLong(state -> Objects.requireNonNull(state.find(partitionId(view))).entries())
+                .mapToLong(state ->
+                        Objects.requireNonNull(state.find(partitionId(view))).entries())
                 .toArray();
     }
 

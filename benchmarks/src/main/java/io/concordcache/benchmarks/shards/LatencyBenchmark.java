@@ -14,7 +14,8 @@ import org.HdrHistogram.Histogram;
 /** Compares the median near-cache hit and put of a partitioned cache with those of an ordinary cache of the same client. */
 final class LatencyBenchmark {
     private static final int KEYS = 1_000;
-    private static final String[] HIT_KEYS = IntStream.range(0, KEYS).mapToObj(Workload::key).toArray(String[]::new);
+    private static final String[] HIT_KEYS =
+            IntStream.range(0, KEYS).mapToObj(Workload::key).toArray(String[]::new);
 
     /** Hits are timed in batches, because reading the clock takes a tenth of a hit. */
     private static final int HIT_BATCH = 100;
@@ -58,7 +59,8 @@ final class LatencyBenchmark {
                 new Figure(row, "ratio", routed / baseline, Unit.TIMES));
     }
 
-    private static void slice(Cache<String, String> cache, ToLongFunction<Cache<String, String>> timed, Histogram latencies) {
+    private static void slice(
+            Cache<String, String> cache, ToLongFunction<Cache<String, String>> timed, Histogram latencies) {
         long began = System.nanoTime();
         do {
             latencies.recordValue(timed.applyAsLong(cache));

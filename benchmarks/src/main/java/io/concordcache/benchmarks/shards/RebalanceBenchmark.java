@@ -90,7 +90,9 @@ final class RebalanceBenchmark {
         int moved = 0;
         int toOldShards = 0;
         for (Topology.Shard shard : after.topology().shards()) {
-            int gained = after.owned(shard.id(), id).minus(before.owned(shard.id(), id)).size();
+            int gained = after.owned(shard.id(), id)
+                    .minus(before.owned(shard.id(), id))
+                    .size();
             moved += gained;
             toOldShards += before.topology().shard(shard.id()) == null ? 0 : gained;
         }
@@ -101,7 +103,9 @@ final class RebalanceBenchmark {
         }
         return List.of(
                 new Figure("slots moved, %", DURING, 100.0 * moved / SlotSet.SLOTS, Unit.NUMBER),
-                new Figure("entries moved, %", DURING, 100.0 * (double) entries[entries.length - 1] / expected.length, Unit.NUMBER),
+                new Figure(
+                        "entries moved, %",
+                        DURING, 100.0 * (double) entries[entries.length - 1] / expected.length, Unit.NUMBER),
                 new Figure("slots moved between the old shards", DURING, toOldShards, Unit.COUNT));
     }
 

@@ -35,7 +35,11 @@ final class ServerCpuBenchmark {
             figures.add(new Figure(row, "one shard", baseline / (double) puts, Unit.NANOSECONDS));
             figures.add(new Figure(row, "busiest of four shards", busiest / (double) puts, Unit.NANOSECONDS));
             figures.add(new Figure(row, "ratio", busiest / baseline, Unit.TIMES));
-            figures.add(new Figure(row, "ratio of all four together", (double) Arrays.stream(sharded).sum() / baseline, Unit.TIMES));
+            figures.add(new Figure(
+                    row,
+                    "ratio of all four together",
+                    (double) Arrays.stream(sharded).sum() / baseline,
+                    Unit.TIMES));
         }
         return figures;
     }

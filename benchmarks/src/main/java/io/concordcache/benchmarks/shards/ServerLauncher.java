@@ -65,7 +65,8 @@ final class ServerLauncher implements AutoCloseable {
         command.add("--directory=" + data.resolve(name));
         Path output = logs.resolve(name + ".out");
         Path log = logs.resolve(name + ".log");
-        ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(output.toFile()).redirectError(log.toFile());
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectOutput(output.toFile()).redirectError(log.toFile());
         builder.environment().keySet().removeIf(variable -> variable.startsWith("CONCORD_"));
         Process process = builder.start();
         processes.add(process);

@@ -22,8 +22,9 @@ import picocli.CommandLine.Parameters;
 /** The command line of {@code benchmarks/run shards}. The property {@code benchmarks.server} is the servers' class path. */
 @Command(
         name = "benchmarks/run shards",
-        description = "Measures partitioned caches: four shards against one, with one server process per shard and a JCache client."
-                + " Takes under three minutes, and writes one table (.tsv) per part.",
+        description =
+                "Measures partitioned caches: four shards against one, with one server process per shard and a JCache client."
+                        + " Takes under three minutes, and writes one table (.tsv) per part.",
         sortOptions = false,
         footerHeading = "%nExamples:%n",
         footer = {
@@ -49,22 +50,33 @@ public final class ShardBenchmarks implements Callable<Integer> {
     @Option(names = "--seconds", paramLabel = "N", description = "duration of each measurement (${DEFAULT-VALUE})")
     private double seconds = 4;
 
-    @Option(names = "--warm-up", paramLabel = "N", description = "seconds of puts before the first part (${DEFAULT-VALUE})")
+    @Option(
+            names = "--warm-up",
+            paramLabel = "N",
+            description = "seconds of puts before the first part (${DEFAULT-VALUE})")
     private double warmUp = 25;
 
     @Option(names = "--heap", paramLabel = "MB", description = "heap of each server (${DEFAULT-VALUE})")
     private int heap = 192;
 
-    @Option(names = "--entries", paramLabel = "N", description = "entries in the cache when a shard is added (${DEFAULT-VALUE})")
+    @Option(
+            names = "--entries",
+            paramLabel = "N",
+            description = "entries in the cache when a shard is added (${DEFAULT-VALUE})")
     private int entries = 100_000;
 
-    @Option(names = "--c2", description = "let the servers use the C2 compiler, which needs minutes of warm-up on few cores")
+    @Option(
+            names = "--c2",
+            description = "let the servers use the C2 compiler, which needs minutes of warm-up on few cores")
     private boolean c2;
 
     @Option(names = "--out", paramLabel = "DIR", description = "output directory (${DEFAULT-VALUE})")
     private Path out = Path.of("benchmarks/target/results");
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "show this help")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "show this help")
     @SuppressWarnings("UnusedVariable") // read by picocli
     private boolean help;
 
@@ -93,10 +105,12 @@ public final class ShardBenchmarks implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!(seconds >= 0.1 && warmUp >= 0) || heap < 64 || entries < 100) {
-            err.println("benchmarks/run shards: the minimums are --seconds 0.1, --warm-up 0, --heap 64 and --entries 100");
+            err.println(
+                    "benchmarks/run shards: the minimums are --seconds 0.1, --warm-up 0, --heap 64 and --entries 100");
             return CommandLine.ExitCode.USAGE;
         }
-        List<String> options = List.of("-Xms" + heap + "m", "-Xmx" + heap + "m", "-XX:TieredStopAtLevel=" + (c2 ? 4 : 1));
+        List<String> options =
+                List.of("-Xms" + heap + "m", "-Xmx" + heap + "m", "-XX:TieredStopAtLevel=" + (c2 ? 4 : 1));
         String classPath = System.getProperty("benchmarks.server", System.getProperty("java.class.path"));
         try (ServerLauncher launcher = new ServerLauncher(classPath, options, out.resolve("shards-logs"))) {
             Runtime.getRuntime().addShutdownHook(new Thread(launcher::close));
@@ -123,13 +137,13 @@ public final class ShardBenchmarks implements Callable<Integer> {
                 progress(name);
                 one.clear();
                 four.clear();
-                List<Figure> figures =
-                        switch (part) {
-                            case CPU -> ServerCpuBenchmark.run(one, four, seconds);
-                            case LATENCY -> LatencyBenchmark.run(one, four, seconds);
-                            case CAPACITY -> CapacityBenchmark.run(one, four);
-                            case REBALANCE -> new RebalanceBenchmark(four, entries, this::progress).run(launcher.start("added"), seconds);
-                        };
+                List<Figure> figures = switch (part) {
+                    case CPU -> ServerCpuBenchmark.run(one, four, seconds);
+                    case LATENCY -> LatencyBenchmark.run(one, four, seconds);
+                    case CAPACITY -> CapacityBenchmark.run(one, four);
+                    case REBALANCE ->
+                        new RebalanceBenchmark(four, entries, this::progress).run(launcher.start("added"), seconds);
+                };
                 FigureTable table = FigureTable.now(command, figures);
                 Files.writeString(out.resolve("shards-" + name + ".tsv"), table.toText());
                 System.out.println(table.toMarkdown());

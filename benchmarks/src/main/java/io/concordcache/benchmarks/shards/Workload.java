@@ -19,7 +19,8 @@ final class Workload {
 
     private static final int PUT_KEYS = 10_000;
     private static final int ORDERS = 12;
-    private static final List<String> VALUES = IntStream.range(0, 1021).mapToObj(Workload::document).toList();
+    private static final List<String> VALUES =
+            IntStream.range(0, 1021).mapToObj(Workload::document).toList();
 
     private Workload() {}
 
@@ -78,7 +79,8 @@ final class Workload {
     /** Starts threads that pass their number to the task. */
     static CompletableFuture<Void> start(int threads, IntConsumer task) {
         return CompletableFuture.allOf(IntStream.range(0, threads)
-                .mapToObj(thread -> CompletableFuture.runAsync(() -> task.accept(thread), run -> new Thread(run, "load-" + thread).start()))
+                .mapToObj(thread -> CompletableFuture.runAsync(
+                        () -> task.accept(thread), run -> new Thread(run, "load-" + thread).start()))
                 .toArray(CompletableFuture<?>[]::new));
     }
 }

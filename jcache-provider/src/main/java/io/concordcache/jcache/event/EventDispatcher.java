@@ -242,7 +242,15 @@ public final class EventDispatcher<K, V> {
             case UPDATED -> EventType.UPDATED;
             case REMOVED -> EventType.REMOVED;
             case EXPIRED -> EventType.EXPIRED;
-            case EVICTED, TOUCHED, CLEARED, DESTROYED, ATTACHED, DETACHED, SLOTS_RELEASED, SLOTS_ACTIVATED, SLOTS_CLEARED -> null;
+            case EVICTED,
+                    TOUCHED,
+                    CLEARED,
+                    DESTROYED,
+                    ATTACHED,
+                    DETACHED,
+                    SLOTS_RELEASED,
+                    SLOTS_ACTIVATED,
+                    SLOTS_CLEARED -> null;
         };
     }
 

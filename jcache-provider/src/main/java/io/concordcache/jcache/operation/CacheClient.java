@@ -1,8 +1,5 @@
 package io.concordcache.jcache.operation;
 
-import java.util.stream.IntStream;
-import java.util.Arrays;
-import java.util.ArrayList;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
@@ -25,6 +22,8 @@ import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Succession;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
@@ -37,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -447,7 +447,8 @@ public final class CacheClient {
         // In a partitioned cache a lock holds back only the writes for its shard; the others must not be repeated.
         for (int[] locked = lockedIn(outcomes); locked.length > 0; locked = lockedIn(outcomes)) {
             deadline.pause("another client holds the lock of one of the keys");
-            Command.Batch rest = new Command.Batch(cacheId, Arrays.stream(locked).mapToObj(writes::get).toList());
+            Command.Batch rest = new Command.Batch(
+                    cacheId, Arrays.stream(locked).mapToObj(writes::get).toList());
             List<Outcome> retried = call(() -> store.executeAll(rest));
             outcomes = new ArrayList<>(outcomes);
             for (int i = 0; i < locked.length; i++) {

@@ -134,7 +134,9 @@ public final class EntryCodec<K, V> {
         Bytes stored = Bytes.wrap(all.stored());
         return new KeyForms(
                 stored,
-                all.isUnique() || (hasCanonicalKeys() && Objects.requireNonNull(names).skipsDerivedNames())
+                all.isUnique()
+                                || (hasCanonicalKeys()
+                                        && Objects.requireNonNull(names).skipsDerivedNames())
                         ? List.of(stored)
                         : all.all().stream().map(Bytes::wrap).toList());
     }

@@ -1,12 +1,11 @@
 package io.concordcache.raft.backup;
 
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.ShardIdentity;
-import java.io.UncheckedIOException;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardIdentity;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.ratis.log.PrivateFiles;
@@ -21,6 +20,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -203,7 +203,8 @@ public final class Backup {
         SnapshotCodec.Origin origin = read(file, summary);
         if (summary.isOneShard) {
             throw new BackupException(
-                    file + " is not a valid backup: it is a snapshot of one shard, and lacks the entries of partitioned caches",
+                    file
+                            + " is not a valid backup: it is a snapshot of one shard, and lacks the entries of partitioned caches",
                     null);
         }
         definitions.addAll(summary.definitions);

@@ -1,10 +1,6 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.store.StoreUnavailableException;
-import io.concordcache.raft.wire.Request;
-import io.concordcache.raft.wire.Response;
-import java.time.Duration;
 import io.concordcache.raft.log.RatisLogging;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberChannels;
@@ -13,9 +9,13 @@ import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

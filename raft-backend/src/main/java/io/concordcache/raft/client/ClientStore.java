@@ -1,8 +1,5 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.FeatureLevel;
-import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.commit.GroupCommit;
@@ -16,8 +13,11 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.log.RatisLogging;
 import io.concordcache.raft.ratis.link.LinkCompression;
@@ -483,7 +483,8 @@ public final class ClientStore implements CacheStore {
 
     @Override
     public ShardState shardState() {
-        if (servers.read(new Request.Shard(), ReadLevel.LINEARIZABLE, operationTimeout()) instanceof Response.Shard shard) {
+        if (servers.read(new Request.Shard(), ReadLevel.LINEARIZABLE, operationTimeout())
+                instanceof Response.Shard shard) {
             // A session read must not see this shard before it had the slots that the caller now routes to it.
             reads.recordIndex(shard.index());
             reads.clock().observed(shard.state().nowMillis());

@@ -1,13 +1,13 @@
 package io.concordcache.raft.core;
 
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +58,6 @@ final class CacheData {
 
     /** In a partition, another thread reads these for a move. */
     private final SortedMap<Bytes, Lock> locks;
-
 
     /** A lower bound on the lock deadlines; not exact after an unlock or a restore. */
     private long firstLockDeadline;

@@ -220,7 +220,8 @@ public final class CacheState {
         redefine(inForce);
         PartitionData partition = shards.data(Partition.idOf(cacheId));
         if (partition != null) {
-            partition.setBounds(inForce.definition().maxEntries(), inForce.definition().maxBytes());
+            partition.setBounds(
+                    inForce.definition().maxEntries(), inForce.definition().maxBytes());
         }
     }
 
@@ -390,7 +391,9 @@ public final class CacheState {
         }
         CacheInfo info = new CacheInfo(stamp, definition);
         restore(info);
-        if (level >= FeatureLevel.PARTITIONED_CACHES && definition.isPartitioned() && Amendment.of(definition) == null) {
+        if (level >= FeatureLevel.PARTITIONED_CACHES
+                && definition.isPartitioned()
+                && Amendment.of(definition) == null) {
             shards.created(info);
         }
         return new Outcome(Outcome.Status.HELD, 0, null, stamp);

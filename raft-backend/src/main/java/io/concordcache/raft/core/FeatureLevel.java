@@ -26,6 +26,8 @@ public final class FeatureLevel {
 
     /** Returns the names of this release's features that are disabled at a level; empty at {@link #LATEST}. */
     public static List<String> disabledAt(int level) {
-        return level < GUARDED_LOADS ? List.of("guarded loads", "TTL changes of Hibernate regions", "partitioned caches") : List.of();
+        return level < GUARDED_LOADS
+                ? List.of("guarded loads", "TTL changes of Hibernate regions", "partitioned caches")
+                : List.of();
     }
 }

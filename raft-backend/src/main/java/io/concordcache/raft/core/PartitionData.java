@@ -166,7 +166,8 @@ final class PartitionData {
         if ((known != null && !known.equals(move))
                 || step.index() > staged.size()
                 || !step.slots().intersection(partition.owned()).isEmpty()
-                || !step.chunk().entries().stream().allMatch(each -> step.slots().containsKey(each.key()))) {
+                || !step.chunk().entries().stream()
+                        .allMatch(each -> step.slots().containsKey(each.key()))) {
             return FAILED;
         }
         if (step.index() == staged.size()) {
@@ -224,7 +225,9 @@ final class PartitionData {
                     cache.attach(each.key(), each.entry(), stamp, changes);
                 }
             }
-            chunk.locks().forEach(lock -> cache.addLock(lock.key(), new CacheData.Lock(lock.token(), lock.deadlineMillis())));
+            chunk.locks()
+                    .forEach(
+                            lock -> cache.addLock(lock.key(), new CacheData.Lock(lock.token(), lock.deadlineMillis())));
         }
         discardStaged();
         addSlots(partition.withIncoming(null), move.slots(), stamp);

@@ -98,7 +98,9 @@ public final class ShardLedger {
         CacheDefinition definition = cache.definition();
         CacheInfo info = new CacheInfo(Partition.idOf(cache.id()), definition);
         state.restore(info).validator().raise(cache.id() - 1);
-        add(info, new Partition(SlotSet.ALL, null, null, definition.maxEntries(), definition.maxBytes(), cache.id(), 0));
+        add(
+                info,
+                new Partition(SlotSet.ALL, null, null, definition.maxEntries(), definition.maxBytes(), cache.id(), 0));
     }
 
     void destroyed(long partitionId) {

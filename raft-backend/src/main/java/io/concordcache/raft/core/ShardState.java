@@ -13,7 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param nowMillis the member's estimate of the group's clock
  */
 public record ShardState(
-        ShardIdentity identity, List<PartitionState> partitions, int level, int ordinaryCaches, long stamp, long nowMillis) {
+        ShardIdentity identity,
+        List<PartitionState> partitions,
+        int level,
+        int ordinaryCaches,
+        long stamp,
+        long nowMillis) {
     public ShardState {
         partitions = List.copyOf(partitions);
     }

@@ -18,8 +18,7 @@ final class SlotMap<V> extends AbstractMap<Bytes, V> {
     /** The heap of a slot's table, beyond what {@link Footprint#slotBytes} counts for its entries. */
     private static final int TABLE_BYTES = 88;
 
-    private final AtomicReferenceArray<@Nullable Map<Bytes, V>> tables =
-            new AtomicReferenceArray<>(SlotSet.SLOTS);
+    private final AtomicReferenceArray<@Nullable Map<Bytes, V>> tables = new AtomicReferenceArray<>(SlotSet.SLOTS);
 
     private volatile int size;
     private int tableCount;

@@ -249,7 +249,8 @@ public final class StateView implements AutoCloseable {
                 retained.pass(key);
             }
             // An entry that has arrived since the view was opened has an old version.
-            if (entry != null && (partition == null || partition.partition().owned().containsKey(key))) {
+            if (entry != null
+                    && (partition == null || partition.partition().owned().containsKey(key))) {
                 visitor.entry(cache.data().info().id(), key, entry);
             }
         }

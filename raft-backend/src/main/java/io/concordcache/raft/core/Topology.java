@@ -69,7 +69,10 @@ public record Topology(long version, List<Shard> shards, boolean repair, boolean
     }
 
     public @Nullable Shard shard(String name) {
-        return shards.stream().filter(shard -> shard.name().equals(name)).findFirst().orElse(null);
+        return shards.stream()
+                .filter(shard -> shard.name().equals(name))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns whether no addition, removal or repair is in progress. */

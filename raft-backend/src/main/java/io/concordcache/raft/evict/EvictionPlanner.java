@@ -172,7 +172,8 @@ public final class EvictionPlanner {
     private List<Command.Write> applyDefinitionUpdates(List<Change> changes, CacheState state) {
         policiesAmended = state.timesAmended();
         List<Command.Write> evictions = new ArrayList<>();
-        for (Change change : changes) { // a partition's bounds shrink with its slots, whose entries must not count against them
+        for (Change change :
+                changes) { // a partition's bounds shrink with its slots, whose entries must not count against them
             if (change.kind() == Change.Kind.DETACHED) {
                 policies.getOrDefault(change.cacheId(), Optional.empty())
                         .ifPresent(policy -> evictions.addAll(policy.apply(change, List.of())));

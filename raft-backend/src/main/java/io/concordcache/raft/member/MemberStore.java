@@ -1,9 +1,5 @@
 package io.concordcache.raft.member;
 
-import io.concordcache.raft.core.Topology;
-import io.concordcache.raft.core.ShardLedger;
-import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.commit.StoreThreads;
@@ -14,6 +10,10 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.ShardLedger;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.SlotChunk;
+import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.member.admin.MemberAdmin;
 import io.concordcache.raft.member.admin.SingleNodeAdmin;
 import io.concordcache.raft.member.read.MemberReader;

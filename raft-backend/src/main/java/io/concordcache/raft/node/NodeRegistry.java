@@ -1,11 +1,11 @@
 package io.concordcache.raft.node;
 
-import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.raft.management.StoreBean;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.StoreSettings;
+import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StartException;
 import java.lang.ref.WeakReference;

@@ -47,7 +47,8 @@ public final class ShardAdmin {
         List<String> addresses = servers.stream().map(Member::address).toList();
         change(now -> now.version() == 0 ? now.next(now.shards()) : now); // gives the home shard its id
         ShardIdentity home = homeIdentity();
-        if (!TopologyChanges.add(home.topology(), name, addresses).equals(home.topology()) && home.topology().shard(name) == null) {
+        if (!TopologyChanges.add(home.topology(), name, addresses).equals(home.topology())
+                && home.topology().shard(name) == null) {
             checkCandidate(home, new Topology.Shard(1, name, addresses, Topology.State.JOINING));
         }
         change(now -> TopologyChanges.add(now, name, addresses));
@@ -67,7 +68,9 @@ public final class ShardAdmin {
         if (same != null) {
             why = "are already the shard '" + same.name() + "' of this cluster";
         } else if (other.shardId() != ShardIdentity.UNCLAIMED) {
-            why = (other.homeId() == home.homeId() ? "were removed from this cluster while they were down" : "belong to another cluster")
+            why = (other.homeId() == home.homeId()
+                            ? "were removed from this cluster while they were down"
+                            : "belong to another cluster")
                     + "; start them with empty data directories";
         } else if (state.ordinaryCaches() > 0) {
             why = "hold caches of their own, so they are another cluster; start them with empty data directories";
@@ -75,7 +78,8 @@ public final class ShardAdmin {
             why = "are at feature level " + state.level() + "; run 'concord upgrade finalize' on them";
         }
         if (why != null) {
-            throw new RequestRejectedException(Reason.PARTITIONED, refusal + "the servers " + shard.servers() + " " + why);
+            throw new RequestRejectedException(
+                    Reason.PARTITIONED, refusal + "the servers " + shard.servers() + " " + why);
         }
     }
 
@@ -116,7 +120,9 @@ public final class ShardAdmin {
         for (int i = 0; i < ATTEMPTS; i++) {
             Topology now = homeIdentity().topology();
             Topology next = decide.apply(now);
-            if (next.equals(now) || store.execute(new Command.Sharding(new ShardCommand.SetTopology(next))).held()) {
+            if (next.equals(now)
+                    || store.execute(new Command.Sharding(new ShardCommand.SetTopology(next)))
+                            .held()) {
                 return;
             }
         }

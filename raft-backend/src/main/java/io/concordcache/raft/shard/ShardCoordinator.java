@@ -51,7 +51,8 @@ public final class ShardCoordinator implements AutoCloseable {
     private static final Duration REMOTE_INTERVAL = Duration.ofSeconds(1);
 
     /** How long a new shard stays empty, so that routers subscribe to it before it has changes. */
-    private static final Duration SUBSCRIPTION_GRACE = RoutingStore.REFRESH_INTERVAL.multipliedBy(5).dividedBy(2);
+    private static final Duration SUBSCRIPTION_GRACE =
+            RoutingStore.REFRESH_INTERVAL.multipliedBy(5).dividedBy(2);
 
     /** How often the stored addresses of the shards are compared with their members. */
     private static final Duration ADDRESS_INTERVAL = Duration.ofSeconds(10);
@@ -83,7 +84,8 @@ public final class ShardCoordinator implements AutoCloseable {
     }
 
     /** @param leadingState supplies the local state without blocking; null unless this server leads a home shard */
-    public static ShardCoordinator start(CacheStore home, Supplier<@Nullable ShardState> leadingState, ShardConnector connector) {
+    public static ShardCoordinator start(
+            CacheStore home, Supplier<@Nullable ShardState> leadingState, ShardConnector connector) {
         ShardCoordinator coordinator = new ShardCoordinator(home, leadingState, connector);
         coordinator.thread.start();
         return coordinator;
@@ -103,7 +105,9 @@ public final class ShardCoordinator implements AutoCloseable {
     private Duration step() {
         try {
             ShardState local = leadingState.get();
-            if (local == null || (local.identity().topology().shards().size() == 1 && local.identity().topology().isSettled())) {
+            if (local == null
+                    || (local.identity().topology().shards().size() == 1
+                            && local.identity().topology().isSettled())) {
                 disconnect();
                 return STANDBY_INTERVAL;
             }
@@ -126,7 +130,10 @@ public final class ShardCoordinator implements AutoCloseable {
     private static List<Object> wanted(ShardState home) {
         List<Object> wanted = new ArrayList<>(List.of(home.identity().topology()));
         home.partitions()
-                .forEach(each -> wanted.add(List.of(each.info().id(), each.partition().maxEntries(), each.partition().maxBytes())));
+                .forEach(each -> wanted.add(List.of(
+                        each.info().id(),
+                        each.partition().maxEntries(),
+                        each.partition().maxBytes())));
         return wanted;
     }
 
@@ -137,7 +144,8 @@ public final class ShardCoordinator implements AutoCloseable {
         boolean isDone = view.topology().isSettled()
                 && view.reachable().equals(view.topology().shards())
                 && view.isBalanced()
-                && view.states().keySet().stream().allMatch(id -> view.orphans(id).isEmpty());
+                && view.states().keySet().stream()
+                        .allMatch(id -> view.orphans(id).isEmpty());
         String problem = reported;
         boolean goesOn = !isDone;
         while (goesOn && !closed && leadingState.get() != null) {
@@ -150,7 +158,8 @@ public final class ShardCoordinator implements AutoCloseable {
             }
             goesOn = moved || result.progress() == RebalanceRound.Progress.CHANGED;
             // The cleanup after a failed move does not solve the problem that made it fail.
-            if (result.progress() != RebalanceRound.Progress.CHANGED || !result.problem().isEmpty()) {
+            if (result.progress() != RebalanceRound.Progress.CHANGED
+                    || !result.problem().isEmpty()) {
                 problem = report(problem, result.problem());
             }
         }
@@ -169,12 +178,16 @@ public final class ShardCoordinator implements AutoCloseable {
         List<Topology.Shard> next = new ArrayList<>();
         for (Topology.Shard shard : view.topology().shards()) {
             ShardConnection connection = shards.find(shard.id());
-            next.add(connection != null && shard.id() != Topology.HOME && view.states().containsKey(shard.id())
-                    ? withMembers(shard, connection)
-                    : shard);
+            next.add(
+                    connection != null
+                                    && shard.id() != Topology.HOME
+                                    && view.states().containsKey(shard.id())
+                            ? withMembers(shard, connection)
+                            : shard);
         }
         if (!next.equals(view.topology().shards())) {
-            var unused = home.execute(new Command.Sharding(new ShardCommand.SetTopology(view.topology().next(next))));
+            var unused = home.execute(new Command.Sharding(
+                    new ShardCommand.SetTopology(view.topology().next(next))));
         }
     }
 

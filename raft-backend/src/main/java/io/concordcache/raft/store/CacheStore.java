@@ -1,21 +1,21 @@
 package io.concordcache.raft.store;
 
-import io.concordcache.raft.core.SlotSet;
-import java.util.function.LongUnaryOperator;
-import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.SlotChunk;
+import io.concordcache.raft.core.SlotSet;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

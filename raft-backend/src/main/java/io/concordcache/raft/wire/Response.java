@@ -1,7 +1,5 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
@@ -9,7 +7,9 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.DataBounds;

@@ -1,8 +1,5 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.ShardIdentity;
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheMachine;
@@ -13,7 +10,10 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardIdentity;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.StateView;
 import io.concordcache.raft.store.JvmHeap;
 import java.io.BufferedInputStream;

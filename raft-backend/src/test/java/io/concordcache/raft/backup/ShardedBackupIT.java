@@ -45,9 +45,10 @@ class ShardedBackupIT {
     Path directory;
 
     private static long create(CacheStore store, String name, boolean partitioned) {
-        CacheDefinition definition =
-                new CacheDefinition(name, ExpiryRule.ETERNAL, CacheDefinition.UNBOUNDED, CacheDefinition.UNBOUNDED, new TreeMap<>());
-        return store.execute(new Command.CreateCache(definition.withPartitioned(partitioned))).afterVersion();
+        CacheDefinition definition = new CacheDefinition(
+                name, ExpiryRule.ETERNAL, CacheDefinition.UNBOUNDED, CacheDefinition.UNBOUNDED, new TreeMap<>());
+        return store.execute(new Command.CreateCache(definition.withPartitioned(partitioned)))
+                .afterVersion();
     }
 
     private static void fill(CacheStore store) {
@@ -55,7 +56,8 @@ class ShardedBackupIT {
             var unused = store.executeAll(new Command.Batch(
                     id,
                     KEYS.stream()
-                            .map(key -> new Command.Write(id, key, Condition.ANY, new Mutation.Put(key, Expiry.ETERNAL)))
+                            .map(key ->
+                                    new Command.Write(id, key, Condition.ANY, new Mutation.Put(key, Expiry.ETERNAL)))
                             .toList()));
         }
     }
@@ -76,11 +78,15 @@ class ShardedBackupIT {
             fill(store);
             Path file = directory.resolve("backup");
             cluster.add("s2");
-            await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(1)).pollInSameThread().until(() -> {
-                Files.deleteIfExists(file);
-                assertThat(Backup.take(store, file, bytes -> {}).entries()).isEqualTo(ALL);
-                return cluster.view().topology().isSettled();
-            });
+            await().atMost(Duration.ofSeconds(60))
+                    .pollInterval(Duration.ofMillis(1))
+                    .pollInSameThread()
+                    .until(() -> {
+                        Files.deleteIfExists(file);
+                        assertThat(Backup.take(store, file, bytes -> {}).entries())
+                                .isEqualTo(ALL);
+                        return cluster.view().topology().isSettled();
+                    });
             try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
                 assertThat(in.readAllBytes()[VERSION_OFFSET]).isEqualTo((byte) 1);
             }
@@ -93,7 +99,9 @@ class ShardedBackupIT {
                     KEYS.stream()
                             .filter(key -> store.get(id, key, ReadLevel.LINEARIZABLE) == null)
                             .limit(1)
-                            .forEach(key -> assertThat(store.execute(new Command.LockKey(id, key, 700)).held()).isTrue());
+                            .forEach(key -> assertThat(store.execute(new Command.LockKey(id, key, 700))
+                                            .held())
+                                    .isTrue());
                 }
             });
             assertThat(restored.entries()).isEqualTo(6_000);

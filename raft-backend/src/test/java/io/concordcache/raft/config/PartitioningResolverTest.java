@@ -30,7 +30,8 @@ class PartitioningResolverTest {
     @ParameterizedTest
     @CsvSource({"other, false, true", "default, false, false", "orders, false, false", "ord*, true, true"})
     void theApplicationTakesPrecedenceOverTheServer(String layer, boolean value, boolean expected) {
-        CacheDefinition merged = CacheResolver.merge(ofClient("orders", layer, value), ofServer("orders", "orders", true));
+        CacheDefinition merged =
+                CacheResolver.merge(ofClient("orders", layer, value), ofServer("orders", "orders", true));
 
         assertThat(merged.isPartitioned()).isEqualTo(expected);
     }
@@ -39,7 +40,9 @@ class PartitioningResolverTest {
     void aCommandTakesPrecedenceOverTheServer() {
         CacheDefinition given = CacheDefinition.named("orders").withPartitioned(true);
 
-        assertThat(CacheResolver.merge(given, ofServer("orders", "orders", false)).isPartitioned()).isTrue();
+        assertThat(CacheResolver.merge(given, ofServer("orders", "orders", false))
+                        .isPartitioned())
+                .isTrue();
     }
 
     @ParameterizedTest
@@ -55,7 +58,9 @@ class PartitioningResolverTest {
     @ParameterizedTest
     @CsvSource({"hibernate:Item, Item", "toggles, toggles"})
     void aRegionNameOrACustomNameIsRefusedWhenTheCacheIsOpened(String cache, String layer) {
-        assertThat(PartitioningResolver.onHomeShard(ofServer(cache, "default", true)).isPartitioned()).isFalse();
+        assertThat(PartitioningResolver.onHomeShard(ofServer(cache, "default", true))
+                        .isPartitioned())
+                .isFalse();
         assertThatThrownBy(() -> PartitioningResolver.onHomeShard(ofServer(cache, layer, true)))
                 .hasMessageContainingAll("caches." + layer + ".partitioned", "stay on the home shard");
     }

@@ -1,8 +1,5 @@
 package io.concordcache.raft.local;
 
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
@@ -13,6 +10,9 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.ReadLevel;

@@ -21,8 +21,8 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.lang.reflect.InvocationHandler;
@@ -45,8 +45,8 @@ import java.util.function.Consumer;
 /** Shards without replication or sockets, each with its own clock. A test runs the coordinator's rounds, and can stop shards. */
 public final class LocalShards implements AutoCloseable {
     /** The methods of a client that send no request. */
-    private static final Set<String> LOCAL_METHODS =
-            Set.of("nowMillis", "lastStamp", "loadStamp", "operationTimeout", "metrics", "memory", "outage", "fatalError");
+    private static final Set<String> LOCAL_METHODS = Set.of(
+            "nowMillis", "lastStamp", "loadStamp", "operationTimeout", "metrics", "memory", "outage", "fatalError");
 
     private final Map<String, Shard> shards = new ConcurrentHashMap<>();
     private final List<RoutingStore> clients = new ArrayList<>();
@@ -162,7 +162,10 @@ public final class LocalShards implements AutoCloseable {
     }
 
     private CacheStore connect(Topology.Shard shard) {
-        return shard(shard.id() == Topology.HOME ? "home" : Member.parse(shard.servers().get(0)).host())
+        return shard(
+                        shard.id() == Topology.HOME
+                                ? "home"
+                                : Member.parse(shard.servers().get(0)).host())
                 .connect();
     }
 
@@ -235,8 +238,10 @@ public final class LocalShards implements AutoCloseable {
             }
         };
         while (true) {
-            RebalanceRound.Result result = new RebalanceRound(port, new MoveLimits(1 << 20, 60_000), topology -> true).run();
-            if (result.progress() == RebalanceRound.Progress.NONE || result.progress() == RebalanceRound.Progress.MOVE_FAILED) {
+            RebalanceRound.Result result =
+                    new RebalanceRound(port, new MoveLimits(1 << 20, 60_000), topology -> true).run();
+            if (result.progress() == RebalanceRound.Progress.NONE
+                    || result.progress() == RebalanceRound.Progress.MOVE_FAILED) {
                 return result.problem();
             }
         }

@@ -1,5 +1,12 @@
 package io.concordcache.raft.shard;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Change;
@@ -27,15 +34,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Adds and removes a shard while one client writes, and another reads through its near cache and listens. */
 @Tag("slow")
@@ -47,7 +47,8 @@ class RebalanceUnderLoadIT {
         try (ShardedCluster cluster = ShardedCluster.start("b")) {
             RoutingStore writer = cluster.connect();
             RoutingStore other = cluster.connect();
-            long id = writer.execute(new Command.CreateCache(CacheDefinition.named("big").withPartitioned(true)))
+            long id = writer.execute(
+                            new Command.CreateCache(CacheDefinition.named("big").withPartitioned(true)))
                     .afterVersion();
             assertEquals(id, other.cache("big").id());
             Map<Bytes, Long> heard = new ConcurrentHashMap<>();
@@ -57,7 +58,9 @@ class RebalanceUnderLoadIT {
                 public void changed(Change change) {
                     if (change.after() != null) {
                         Long last = heard.put(change.key(), change.after().version());
-                        if (!Objects.equals(last, change.before() == null ? null : change.before().version())) {
+                        if (!Objects.equals(
+                                last,
+                                change.before() == null ? null : change.before().version())) {
                             problems.add("out of order: " + change);
                         }
                     }
@@ -68,16 +71,23 @@ class RebalanceUnderLoadIT {
                     problems.add("missed");
                 }
             });
-            writer.executeAll(new Command.Batch(id, IntStream.range(0, KEYS).mapToObj(i -> put(id, i, Condition.ANY)).toList()));
+            writer.executeAll(new Command.Batch(
+                    id,
+                    IntStream.range(0, KEYS)
+                            .mapToObj(i -> put(id, i, Condition.ANY))
+                            .toList()));
             AtomicBoolean done = new AtomicBoolean();
             EntryReader near = other.reader(id, new NearBounds(KEYS, Duration.ofSeconds(1)));
             CompletableFuture<Void> load = CompletableFuture.runAsync(
                     () -> {
                         for (int i = 0; !done.get(); i = (i + 1) % 200) {
-                            long version = near.get(key(i), ReadLevel.LINEARIZABLE).version();
+                            long version =
+                                    near.get(key(i), ReadLevel.LINEARIZABLE).version();
                             Outcome outcome = writer.execute(put(id, i, new Condition.VersionIs(version)));
                             assertTrue(outcome.held() && outcome.afterVersion() > version, outcome::toString);
-                            assertEquals(outcome.afterVersion(), near.get(key(i), ReadLevel.LINEARIZABLE).version());
+                            assertEquals(
+                                    outcome.afterVersion(),
+                                    near.get(key(i), ReadLevel.LINEARIZABLE).version());
                         }
                     },
                     task -> new Thread(task).start());
@@ -87,8 +97,10 @@ class RebalanceUnderLoadIT {
             cluster.awaitBalanced();
             ClusterView after = cluster.view();
             long partition = Partition.idOf(id);
-            before.states().keySet().forEach(shard ->
-                    assertEquals(SlotSet.NONE, after.owned(shard, partition).minus(before.owned(shard, partition))));
+            before.states()
+                    .keySet()
+                    .forEach(shard -> assertEquals(
+                            SlotSet.NONE, after.owned(shard, partition).minus(before.owned(shard, partition))));
             cluster.admin().remove("b");
             cluster.awaitBalanced();
             done.set(true);
@@ -99,7 +111,8 @@ class RebalanceUnderLoadIT {
             assertEquals(KEYS, keys.size());
             assertEquals(KEYS, writer.size(id));
             List<Entry> entries = writer.getAll(id, keys, ReadLevel.LINEARIZABLE);
-            await().until(() -> IntStream.range(0, KEYS).allMatch(i -> entries.get(i).version() == heard.get(keys.get(i))));
+            await().until(() ->
+                    IntStream.range(0, KEYS).allMatch(i -> entries.get(i).version() == heard.get(keys.get(i))));
             assertEquals(List.of(), problems);
             writer.execute(new Command.Clear(id));
             assertNull(near.get(key(1), ReadLevel.LINEARIZABLE));
@@ -112,6 +125,7 @@ class RebalanceUnderLoadIT {
     }
 
     private static Command.Write put(long cacheId, int key, Condition when) {
-        return new Command.Write(cacheId, key(key), when, new Mutation.Put(Bytes.wrap(new byte[2_000]), Expiry.BY_RULE));
+        return new Command.Write(
+                cacheId, key(key), when, new Mutation.Put(Bytes.wrap(new byte[2_000]), Expiry.BY_RULE));
     }
 }

@@ -102,15 +102,22 @@ class RoutingStoreTest {
     void versionsDeadlinesAndKeyLocksMoveToAShardWhoseClockIsBehind() {
         addSkewed("b", -3_600_000);
         Bytes key = keysOf("b").get(0);
-        cache.store().execute(new Command.Write(cache.id(), key, Condition.ANY, new Mutation.Put(key, Expiry.after(60_000))));
+        cache.store()
+                .execute(
+                        new Command.Write(cache.id(), key, Condition.ANY, new Mutation.Put(key, Expiry.after(60_000))));
         Entry before = cache.get(key);
-        long token = cache.store().execute(new Command.LockKey(cache.id(), key, 60_000)).afterVersion();
+        long token = cache.store()
+                .execute(new Command.LockKey(cache.id(), key, 60_000))
+                .afterVersion();
 
         assertThat(shards.rebalance()).isEmpty();
 
         assertThat(cache.get(key)).isEqualTo(before);
         assertThat(cache.put(key).status()).isEqualTo(Outcome.Status.LOCKED);
-        assertThat(cache.store().execute(new Command.UnlockKey(cache.id(), key, token)).held()).isTrue();
+        assertThat(cache.store()
+                        .execute(new Command.UnlockKey(cache.id(), key, token))
+                        .held())
+                .isTrue();
         shards.shard("b").skewMillis.addAndGet(60_000);
         assertThat(cache.get(key)).isNull();
         assertThat(cache.put(key).afterVersion()).isGreaterThan(token);
@@ -143,7 +150,9 @@ class RoutingStoreTest {
                     () -> client.put(ofB.get(0)),
                     () -> client.getAll(keys()),
                     () -> client.store().size(client.id()),
-                    () -> client.store().keys(client.id(), ReadLevel.LINEARIZABLE).forEachRemaining(key -> {}));
+                    () -> client.store()
+                            .keys(client.id(), ReadLevel.LINEARIZABLE)
+                            .forEachRemaining(key -> {}));
             calls.forEach(call -> assertThatThrownBy(call)
                     .isInstanceOf(StoreUnavailableException.class)
                     .hasMessageContaining("shard 'b'"));
@@ -240,7 +249,10 @@ class RoutingStoreTest {
                 moving.forEach(key -> writes.add(cache.store().submit(cache.put(key, Condition.ABSENT))));
                 await().pollInterval(Duration.ofMillis(5)).until(() -> attempts.get() > 12 * moving.size());
                 assertThat(shards.shard("home").stateReads.get())
-                        .isLessThan(5 + (int) Duration.ofNanos(System.nanoTime() - began).toMillis() / 5);
+                        .isLessThan(5
+                                + (int) Duration.ofNanos(System.nanoTime() - began)
+                                                .toMillis()
+                                        / 5);
                 assertThat(writes).noneMatch(CompletableFuture::isDone);
             }
         });
@@ -279,7 +291,8 @@ class RoutingStoreTest {
         shards.add("b");
         Bytes key = keysOf("b").get(0);
         assertThat(cache.get(key)).isNotNull();
-        RoutingStore fresh = shards.connectSlowly(() -> shards.shard("home").store.cache(TestCache.NAME) == null);
+        RoutingStore fresh =
+                shards.connectSlowly(() -> shards.shard("home").store.cache(TestCache.NAME) == null);
 
         fresh.execute(new Command.DestroyCache(fresh.cache(TestCache.NAME).id()));
 
@@ -292,7 +305,8 @@ class RoutingStoreTest {
     void aShardThatMissedTheDestructionIsCleanedUp() {
         shards.add("b");
         shards.shard("b").isDown = true;
-        assertThat(cache.store().execute(new Command.DestroyCache(cache.id())).held()).isTrue();
+        assertThat(cache.store().execute(new Command.DestroyCache(cache.id())).held())
+                .isTrue();
         shards.shard("b").isDown = false;
         shards.rebalance();
         assertThat(shards.shard("b").store.shardState().partitions()).isEmpty();
@@ -312,7 +326,8 @@ class RoutingStoreTest {
 
         assertThat(shards.view().topology().isSettled()).isTrue();
         await().ignoreExceptionsInstanceOf(StoreUnavailableException.class)
-                .untilAsserted(() -> assertThat(keys()).allMatch(key -> (cache.get(key) == null) == lost.contains(key)));
+                .untilAsserted(
+                        () -> assertThat(keys()).allMatch(key -> (cache.get(key) == null) == lost.contains(key)));
         assertThat(lost).allMatch(key -> cache.put(key).held());
     }
 
@@ -352,7 +367,8 @@ class RoutingStoreTest {
                         "down", "no member responds",
                         "b", "already the shard 'b'",
                         "home", "already the shard 'home'")
-                .forEach((group, why) -> assertRejected(() -> admin.add("x", LocalShards.servers(group)), Reason.PARTITIONED, why));
+                .forEach((group, why) ->
+                        assertRejected(() -> admin.add("x", LocalShards.servers(group)), Reason.PARTITIONED, why));
         assertThat(shards.view().topology().shards()).hasSize(2);
     }
 

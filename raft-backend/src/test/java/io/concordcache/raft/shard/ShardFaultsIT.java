@@ -97,7 +97,8 @@ class ShardFaultsIT {
                 List<ThrowingCallable> calls = List.of(
                         () -> direct.get(cache.id(), key(0), ReadLevel.LINEARIZABLE),
                         () -> direct.get(cache.id(), key(0), ReadLevel.EVENTUAL),
-                        () -> direct.reader(cache.id(), new NearBounds(9, PATIENCE)).get(key(0), ReadLevel.LINEARIZABLE),
+                        () -> direct.reader(cache.id(), new NearBounds(9, PATIENCE))
+                                .get(key(0), ReadLevel.LINEARIZABLE),
                         () -> direct.getAll(cache.id(), keys(), ReadLevel.SESSION),
                         () -> direct.keys(cache.id(), ReadLevel.LINEARIZABLE),
                         () -> direct.execute(cache.put(key(0), Condition.ANY)),
@@ -123,21 +124,25 @@ class ShardFaultsIT {
                 cache.fill(from, from + 100, 10);
             }
             await().untilAsserted(() -> assertThat(cluster.view().states().values())
-                    .allSatisfy(state -> assertThat(state.partitions().get(0).entries()).isBetween(150L, 210L)));
+                    .allSatisfy(state ->
+                            assertThat(state.partitions().get(0).entries()).isBetween(150L, 210L)));
 
             cluster.admin().remove("b");
             cluster.awaitBalanced();
             assertThat(cache.store().size(cache.id())).isBetween(300L, 400L);
             cache.fill(3_000, 4_000, 10);
-            await().untilAsserted(() -> assertThat(cache.store().size(cache.id())).isBetween(300L, 400L));
+            await().untilAsserted(
+                            () -> assertThat(cache.store().size(cache.id())).isBetween(300L, 400L));
 
             CacheInfo now = cache.store().cache(TestCache.NAME);
             CacheDefinition old = now.definition();
-            CacheDefinition smaller = new CacheDefinition(old.name(), old.expiry(), 100, old.maxBytes(), old.attributes());
+            CacheDefinition smaller =
+                    new CacheDefinition(old.name(), old.expiry(), 100, old.maxBytes(), old.attributes());
             cluster.add("c");
             cluster.awaitBalanced();
             cache.store().execute(new Command.CreateCache(Amendment.next(now, smaller, old, "a test")));
-            await().untilAsserted(() -> assertThat(cache.store().size(cache.id())).isBetween(50L, 100L));
+            await().untilAsserted(
+                            () -> assertThat(cache.store().size(cache.id())).isBetween(50L, 100L));
         }
     }
 
@@ -155,7 +160,11 @@ class ShardFaultsIT {
             }
             cluster.add("b");
             await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(cluster.view().states().get(Topology.HOME).identity().problem())
+                    .untilAsserted(() -> assertThat(cluster.view()
+                                    .states()
+                                    .get(Topology.HOME)
+                                    .identity()
+                                    .problem())
                             .contains("shard 'b'", "memory.max"));
             assertThat(cache.getAll(keys())).doesNotContainNull();
 
@@ -163,7 +172,8 @@ class ShardFaultsIT {
             cluster.awaitBalanced();
 
             assertThat(cluster.view().topology().shards()).hasSize(1);
-            assertThat(cluster.view().states().get(Topology.HOME).identity().problem()).isEmpty();
+            assertThat(cluster.view().states().get(Topology.HOME).identity().problem())
+                    .isEmpty();
             assertThat(cache.store().size(cache.id())).isEqualTo(1_000);
         }
     }
@@ -193,7 +203,8 @@ class ShardFaultsIT {
             assertThat(cache.store().size(cache.id())).isEqualTo(1_000);
             assertThat(cache.getAll(keys())).isEqualTo(before);
             await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(cluster.view().topology().shard("b").servers())
+                    .untilAsserted(() -> assertThat(
+                                    cluster.view().topology().shard("b").servers())
                             .containsExactlyInAnyOrderElementsOf(
                                     b.members().stream().map(Member::address).toList()));
         }

@@ -1,5 +1,8 @@
 package io.concordcache.raft.shard;
 
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.shard.plan.ClusterView;
@@ -13,9 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import static org.awaitility.Awaitility.await;
-
-import io.concordcache.raft.member.LocalCluster;
 
 /** A cluster of shards in this JVM, each a Raft group on loopback ports. The members of the home shard run coordinators. */
 public final class ShardedCluster implements AutoCloseable {
@@ -49,7 +49,8 @@ public final class ShardedCluster implements AutoCloseable {
 
     /** Starts a Raft group without adding it. */
     public LocalCluster startGroup(String name) throws IOException {
-        String[] ids = IntStream.rangeClosed(1, membersEach).mapToObj(i -> name + i).toArray(String[]::new);
+        String[] ids =
+                IntStream.rangeClosed(1, membersEach).mapToObj(i -> name + i).toArray(String[]::new);
         LocalCluster group = LocalCluster.start(LocalCluster.freeMembers(ids), adapt);
         groups.put(name, group);
         return group;
@@ -73,7 +74,8 @@ public final class ShardedCluster implements AutoCloseable {
     }
 
     public ClientSettings clientSettings() {
-        return ClientSettings.of(MemberSettings.DEFAULT_CLUSTER_NAME, group("home").members());
+        return ClientSettings.of(
+                MemberSettings.DEFAULT_CLUSTER_NAME, group("home").members());
     }
 
     /** Connects a client, which is closed with the cluster. */

@@ -77,8 +77,7 @@ public abstract class CacheStoreContract {
     }
 
     private long create(String cacheName) {
-        return store.execute(new Command.CreateCache(definition(cacheName)))
-                .afterVersion();
+        return store.execute(new Command.CreateCache(definition(cacheName))).afterVersion();
     }
 
     protected static Bytes bytes(String text) {

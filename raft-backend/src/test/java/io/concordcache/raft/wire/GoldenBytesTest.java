@@ -240,7 +240,8 @@ class GoldenBytesTest {
     void everyShardStepDecodesToItsSample() throws IOException {
         assertThat(goldenEntries())
                 .flatMap(LogEntry::commands)
-                .containsAll(ShardSamples.STEPS.stream().map(Command.Sharding::new).toList());
+                .containsAll(
+                        ShardSamples.STEPS.stream().map(Command.Sharding::new).toList());
         assertThat(ShardSamples.STEPS)
                 .<Class<?>>map(Object::getClass)
                 .containsExactlyInAnyOrder(ShardCommand.class.getPermittedSubclasses());

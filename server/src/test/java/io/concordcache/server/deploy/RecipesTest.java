@@ -257,7 +257,8 @@ class RecipesTest {
                 .containsExactly("concord-b-0.concord-b", "concord-b-1.concord-b", "concord-b-2.concord-b");
         assertThat(certificate.getIssuerRef())
                 .isEqualTo(Recipes.certificate("concord-servers").getSpec().getIssuerRef());
-        PodSpec pod = Recipes.only(StatefulSet.class, shard).getSpec().getTemplate().getSpec();
+        PodSpec pod =
+                Recipes.only(StatefulSet.class, shard).getSpec().getTemplate().getSpec();
         assertThat(certificate.getSecretName()).isEqualTo("concord-b-servers");
         assertThat(pod.getVolumes())
                 .anyMatch(volume -> volume.getSecret() != null

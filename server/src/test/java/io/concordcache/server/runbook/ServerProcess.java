@@ -77,7 +77,9 @@ final class ServerProcess {
 
     /** Changes an option's value for the following starts. */
     void replaceOption(String before, String after) {
-        options = options.stream().map(option -> option.equals(before) ? after : option).toList();
+        options = options.stream()
+                .map(option -> option.equals(before) ? after : option)
+                .toList();
     }
 
     void moveToNewAddress() {

@@ -95,7 +95,9 @@ class ShardOperationsIT extends ClusterFixture {
         assertThat(fail(home, "shards remove home")).contains(quoted("holds the ordinary caches"));
         assertThat(fail(home, "shards remove s2 --lost --yes")).contains("it is not lost");
 
-        assertThat(succeed(home, "shards remove s2")).contains(" 16384 " + ENTRIES).doesNotContain("s2");
+        assertThat(succeed(home, "shards remove s2"))
+                .contains(" 16384 " + ENTRIES)
+                .doesNotContain("s2");
         second.kill();
         assertThat(count(home)).isEqualTo(ENTRIES);
         assertThat(concord(home, "shards remove s2").exitedWith(3)).contains("there is no shard 's2'");
@@ -109,7 +111,8 @@ class ShardOperationsIT extends ClusterFixture {
         List.of(home, small).forEach(ServerProcess::awaitReady);
         fill(home, 100_000);
 
-        assertThat(succeed(home, "shards add s2 " + small.address() + " --no-wait")).contains("s2 joining");
+        assertThat(succeed(home, "shards add s2 " + small.address() + " --no-wait"))
+                .contains("s2 joining");
         await().until(() -> succeed(home, "shards list").contains("memory.max"));
         assertThat(fail(home, "shards add s2 " + small.address() + " --stall-timeout 1s"))
                 .contains(quoted("no progress"), "shard 's2'", "memory.max", "concord shards rebalance");
@@ -138,7 +141,8 @@ class ShardOperationsIT extends ClusterFixture {
 
         second.kill();
         assertThat(fail(home, "status --timeout 1s")).contains("shard 's2'", second.address() + " unreachable");
-        assertThat(succeed(home, "shards list --timeout 1s")).contains("s2 active " + second.address() + " - - - - unreachable");
+        assertThat(succeed(home, "shards list --timeout 1s"))
+                .contains("s2 active " + second.address() + " - - - - unreachable");
         assertThat(succeed(home, "cache list --timeout 1s")).contains("orders - ", "shard 's2'");
         assertThat(fail(home, "backup " + backup + " --timeout 1s")).contains("backup failed", "'s2'");
         assertThat(backup).doesNotExist();

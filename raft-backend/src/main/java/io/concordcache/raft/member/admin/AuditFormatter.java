@@ -108,7 +108,8 @@ public final class AuditFormatter {
             return "receive slots of cache " + name(state, activate.partitionId());
         } else if (step instanceof ShardCommand.Repair repair) {
             return "repair cache " + name(state, repair.partitionId()) + ": adopt "
-                    + repair.adopt().size() + " slots, discard " + repair.discard().size();
+                    + repair.adopt().size() + " slots, discard "
+                    + repair.discard().size();
         }
         return null;
     }

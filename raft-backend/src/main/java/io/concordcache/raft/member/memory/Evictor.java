@@ -1,6 +1,5 @@
 package io.concordcache.raft.member.memory;
 
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
@@ -8,6 +7,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.evict.EvictionCause;
 import io.concordcache.raft.evict.EvictionPlanner;
 import io.concordcache.raft.log.Log;

@@ -1,6 +1,5 @@
 package io.concordcache.raft.member.memory;
 
-import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheReader;
@@ -11,6 +10,7 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Footprint;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.wire.CommandCodec;
 import java.util.List;
@@ -82,7 +82,8 @@ final class WriteCost {
             boolean isNew = Amendment.of(create.definition()) == null
                     && state.cache(create.definition().name()) == null;
             smallGrowth += isNew ? Footprint.CACHE_BYTES : 0;
-        } else if (command instanceof Command.Sharding sharding && sharding.step() instanceof ShardCommand.Import stage) {
+        } else if (command instanceof Command.Sharding sharding
+                && sharding.step() instanceof ShardCommand.Import stage) {
             CacheReader partition = state.reader(stage.partitionId());
             growth += stage.chunk().heapBytes(state.footprint(), partition != null && partition.isBounded());
         } else if (command instanceof Command.Part part) {

@@ -1,17 +1,17 @@
 package io.concordcache.raft.member.read;
 
-import java.util.List;
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheReader;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.lease.ReadLeases;
 import io.concordcache.raft.member.memory.Evictor;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.ReadLevel;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,15 +1,14 @@
 package io.concordcache.raft.member.read;
 
-import java.util.List;
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Partition;
-import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.commit.WritePipeline;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.lease.ReadLeases;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.member.replica.StoreRegistrations;
@@ -21,6 +20,7 @@ import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Traces;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

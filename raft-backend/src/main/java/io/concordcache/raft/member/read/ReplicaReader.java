@@ -1,12 +1,12 @@
 package io.concordcache.raft.member.read;
 
-import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.member.memory.Evictor;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
@@ -61,7 +61,8 @@ public final class ReplicaReader {
     /** As {@link #getAll} at level {@link ReadLevel#LINEARIZABLE}, but returns null if that would block. */
     public @Nullable List<@Nullable Entry> tryGetAll(long cacheId, List<Bytes> keys) {
         return Partition.isPartitionId(cacheId)
-                ? consistency.<@Nullable List<@Nullable Entry>>readOwned(cacheId, keys, () -> tryLookUpAll(cacheId, keys))
+                ? consistency.<@Nullable List<@Nullable Entry>>readOwned(
+                        cacheId, keys, () -> tryLookUpAll(cacheId, keys))
                 : tryLookUpAll(cacheId, keys);
     }
 

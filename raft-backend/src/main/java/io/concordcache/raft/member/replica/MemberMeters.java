@@ -46,7 +46,14 @@ public final class MemberMeters {
                 case REMOVED -> increment(removals);
                 case EVICTED -> increment(evictions);
                 case EXPIRED -> increment(expirations);
-                case TOUCHED, CLEARED, DESTROYED, ATTACHED, DETACHED, SLOTS_RELEASED, SLOTS_ACTIVATED, SLOTS_CLEARED -> {}
+                case TOUCHED,
+                        CLEARED,
+                        DESTROYED,
+                        ATTACHED,
+                        DETACHED,
+                        SLOTS_RELEASED,
+                        SLOTS_ACTIVATED,
+                        SLOTS_CLEARED -> {}
             }
         }
 

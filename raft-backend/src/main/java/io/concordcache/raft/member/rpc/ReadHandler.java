@@ -1,9 +1,9 @@
 package io.concordcache.raft.member.rpc;
 
-import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.member.memory.Evictor;
 import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.read.ReplicaReader;

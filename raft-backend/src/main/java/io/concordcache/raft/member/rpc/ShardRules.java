@@ -59,10 +59,13 @@ final class ShardRules {
 
             @Override
             public void cache(long cacheId) {
-                if (Partition.isPartitionId(cacheId) ? !checksOwnership : state.shards().isPartitioned(cacheId)) {
+                if (Partition.isPartitionId(cacheId)
+                        ? !checksOwnership
+                        : state.shards().isPartitioned(cacheId)) {
                     CacheInfo cache = state.cache(cacheId);
                     if (cache != null) {
-                        throw RequestRejectedException.partitioned(cache.definition().name());
+                        throw RequestRejectedException.partitioned(
+                                cache.definition().name());
                     }
                 }
             }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, ShardState> states) {
     /** Creates a view from the states, among which the home shard's has the topology. */
     public static ClusterView of(Map<Long, ShardState> states) {
-        Topology topology = Objects.requireNonNull(states.get(Topology.HOME)).identity().topology();
+        Topology topology =
+                Objects.requireNonNull(states.get(Topology.HOME)).identity().topology();
         return new ClusterView(topology, new SlotPlacement(topology), states);
     }
 

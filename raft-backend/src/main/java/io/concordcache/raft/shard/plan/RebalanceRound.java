@@ -60,7 +60,9 @@ public final class RebalanceRound {
     public Result run() {
         Progress progress = Progress.NONE;
         try {
-            long epoch = new SlotMover(port, 0).require(HOME, new ShardCommand.BeginRound()).afterVersion();
+            long epoch = new SlotMover(port, 0)
+                    .require(HOME, new ShardCommand.BeginRound())
+                    .afterVersion();
             progress = advance(fenceAll(epoch), epoch);
         } catch (SlotMover.StepFailedException e) {
             problems.add(String.valueOf(e.getMessage()));
@@ -76,7 +78,8 @@ public final class RebalanceRound {
             if (shard.id() == Topology.HOME || shard.state() == Topology.State.LOST) {
                 continue;
             }
-            Command fence = new Command.Sharding(new ShardCommand.Fence(home.identity().homeId(), shard.id(), epoch));
+            Command fence =
+                    new Command.Sharding(new ShardCommand.Fence(home.identity().homeId(), shard.id(), epoch));
             try {
                 if (SlotMover.at(shard, () -> port.execute(shard, fence)).held()) {
                     states.put(shard.id(), stateIn(epoch, shard));
@@ -128,7 +131,8 @@ public final class RebalanceRound {
             for (ShardState.PartitionState cache : view.caches()) {
                 if (!view.isDefined(shard.id(), cache)) {
                     Partition home = cache.partition();
-                    mover.require(shard, new ShardCommand.Define(epoch, cache.info(), home.maxEntries(), home.maxBytes()));
+                    mover.require(
+                            shard, new ShardCommand.Define(epoch, cache.info(), home.maxEntries(), home.maxBytes()));
                     changed = true;
                 }
             }
@@ -142,14 +146,16 @@ public final class RebalanceRound {
         List<Move> possible = new ArrayList<>();
         for (ShardState.PartitionState cache : view.caches()) {
             long id = cache.info().id();
-            if (!view.contested(id).isEmpty() || (hasAllStates(view) && !view.ownerless(id).isEmpty())) {
+            if (!view.contested(id).isEmpty()
+                    || (hasAllStates(view) && !view.ownerless(id).isEmpty())) {
                 problems.add("the cache '" + cache.info().definition().name() + "' has slots without exactly one owner,"
                         + " because a shard lost data; run: concord shards repair");
                 continue;
             }
             for (Topology.Shard source : view.reachable()) {
                 for (Topology.Shard target : view.reachable()) {
-                    SlotSet slots = view.owned(source.id(), id).intersection(view.placement().shareOf(target.id()));
+                    SlotSet slots = view.owned(source.id(), id)
+                            .intersection(view.placement().shareOf(target.id()));
                     if (source.id() != target.id()
                             && !slots.isEmpty()
                             && view.isIdle(source.id(), id)
@@ -178,7 +184,10 @@ public final class RebalanceRound {
      * target, it chooses pseudo-randomly, so that one failing move does not block the others.
      */
     private static Move choose(List<Move> possible, ClusterView view, long epoch) {
-        if (Objects.requireNonNull(view.states().get(Topology.HOME)).identity().problem().isEmpty()) {
+        if (Objects.requireNonNull(view.states().get(Topology.HOME))
+                .identity()
+                .problem()
+                .isEmpty()) {
             return Collections.max(possible, Comparator.comparingInt(move -> move.slots.size()));
         }
         return possible.get(Math.floorMod((epoch * 0x9e3779b97f4a7c15L) >>> 32, possible.size()));
@@ -188,7 +197,8 @@ public final class RebalanceRound {
         if (view.topology().allowClockSkew() || skew(view, source, target) <= MAX_CLOCK_SKEW_MILLIS) {
             return true;
         }
-        // The states were read one after the other, so read the earlier one again: its clock has advanced by at most the time in between.
+        // The states were read one after the other, so read the earlier one again: its clock has advanced by at most
+        // the time in between.
         Topology.Shard earlier = source.id() < target.id() ? source : target;
         Topology.Shard later = earlier.equals(source) ? target : source;
         long before = SlotMover.at(earlier, () -> port.state(earlier)).nowMillis();
@@ -197,9 +207,10 @@ public final class RebalanceRound {
         if (Math.max(before - other, other - after) <= MAX_CLOCK_SKEW_MILLIS) {
             return true;
         }
-        String problem = "the clocks of the shards '" + earlier.name() + "' and '" + later.name() + "' differ by more than a"
-                + " second, and entries would expire that much earlier; synchronize them, or run: concord shards rebalance"
-                + " --allow-clock-skew";
+        String problem =
+                "the clocks of the shards '" + earlier.name() + "' and '" + later.name() + "' differ by more than a"
+                        + " second, and entries would expire that much earlier; synchronize them, or run: concord shards rebalance"
+                        + " --allow-clock-skew";
         if (!problems.contains(problem)) {
             problems.add(problem);
         }
@@ -213,7 +224,8 @@ public final class RebalanceRound {
 
     private static boolean hasAllStates(ClusterView view) {
         return view.topology().shards().stream()
-                .allMatch(shard -> shard.state() == Topology.State.LOST || view.states().containsKey(shard.id()));
+                .allMatch(shard ->
+                        shard.state() == Topology.State.LOST || view.states().containsKey(shard.id()));
     }
 
     /** Discards contested slots first, and adopts ownerless ones in a later round, so that no slot is served twice in between. */
@@ -221,14 +233,19 @@ public final class RebalanceRound {
         if (!hasAllStates(view)) {
             return Progress.NONE;
         }
-        long newest = view.states().values().stream().mapToLong(ShardState::stamp).max().orElse(0);
+        long newest = view.states().values().stream()
+                .mapToLong(ShardState::stamp)
+                .max()
+                .orElse(0);
         boolean changed = false;
         for (ShardState.PartitionState cache : view.caches()) {
             long id = cache.info().id();
             if (!view.ownerless(id).isEmpty()) {
-                // A discard may be applied but not acknowledged. An empty repair waits for the leases that could still serve its slots.
+                // A discard may be applied but not acknowledged. An empty repair waits for the leases that could still
+                // serve its slots.
                 view.reachable()
-                        .forEach(shard -> mover.require(shard, new ShardCommand.Repair(epoch, id, SlotSet.NONE, SlotSet.NONE, 0)));
+                        .forEach(shard -> mover.require(
+                                shard, new ShardCommand.Repair(epoch, id, SlotSet.NONE, SlotSet.NONE, 0)));
             }
             for (Topology.Shard shard : view.reachable()) {
                 SlotSet discard = view.contested(id).intersection(view.owned(shard.id(), id));
@@ -244,7 +261,9 @@ public final class RebalanceRound {
             List<Topology.Shard> kept = now.shards().stream()
                     .filter(shard -> shard.state() != Topology.State.LOST)
                     .toList();
-            mover.require(HOME, new ShardCommand.SetTopology(new Topology(now.version() + 1, kept, false, now.allowClockSkew())));
+            mover.require(
+                    HOME,
+                    new ShardCommand.SetTopology(new Topology(now.version() + 1, kept, false, now.allowClockSkew())));
         }
         return Progress.CHANGED;
     }

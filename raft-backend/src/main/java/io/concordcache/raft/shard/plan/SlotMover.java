@@ -37,7 +37,9 @@ final class SlotMover {
         Outcome outcome = at(shard, () -> port.execute(shard, new Command.Sharding(step)));
         if (!outcome.held()) {
             throw new StepFailedException(
-                    "shard '" + shard.name() + "' refused the step " + step.getClass().getSimpleName(), null);
+                    "shard '" + shard.name() + "' refused the step "
+                            + step.getClass().getSimpleName(),
+                    null);
         }
         return outcome;
     }
@@ -70,7 +72,8 @@ final class SlotMover {
         Bytes last = null;
         for (int index = 0; index == 0 || last != null; index++) {
             Bytes after = last;
-            SlotChunk chunk = SlotMover.<@Nullable SlotChunk>at(source, () -> port.export(source, partitionId, epoch, after));
+            SlotChunk chunk =
+                    SlotMover.<@Nullable SlotChunk>at(source, () -> port.export(source, partitionId, epoch, after));
             if (chunk == null) {
                 throw new StepFailedException("shard '" + source.name() + "' cancelled a move", null);
             }
@@ -109,7 +112,8 @@ final class SlotMover {
                 if (target != null && staged != null && staged.move() == outgoing.move()) {
                     commit(partitionId, outgoing.move(), shard, target);
                 } else {
-                    // If the target lost the slots, a repair may recreate them next, and no lease on the source may serve them then.
+                    // If the target lost the slots, a repair may recreate them next, and no lease on the source may
+                    // serve them then.
                     require(shard, new ShardCommand.Release(epoch, partitionId, outgoing.move()));
                     require(shard, new ShardCommand.EndMove(epoch, partitionId, outgoing.move()));
                 }
@@ -130,6 +134,8 @@ final class SlotMover {
     /** Whether a shard has responded, or is gone for good. */
     private static boolean isKnown(ClusterView view, long shardId) {
         Topology.Shard shard = view.topology().shard(shardId);
-        return shard == null || shard.state() == Topology.State.LOST || view.states().containsKey(shardId);
+        return shard == null
+                || shard.state() == Topology.State.LOST
+                || view.states().containsKey(shardId);
     }
 }

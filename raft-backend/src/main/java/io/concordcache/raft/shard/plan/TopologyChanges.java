@@ -17,7 +17,8 @@ public final class TopologyChanges {
     /** Adds a shard, or cancels its removal. */
     public static Topology add(Topology now, String name, List<String> servers) {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
-            throw refused("a shard's name has 1 to 63 letters, digits, dots, hyphens and underscores, and starts with a letter or digit");
+            throw refused(
+                    "a shard's name has 1 to 63 letters, digits, dots, hyphens and underscores, and starts with a letter or digit");
         }
         Topology.Shard known = now.shard(name);
         if (known != null && (known.id() == Topology.HOME || Collections.disjoint(known.servers(), servers))) {
@@ -32,8 +33,8 @@ public final class TopologyChanges {
         requireSettled(now);
         for (Topology.Shard other : now.shards()) {
             if (!Collections.disjoint(other.servers(), servers)) {
-                throw refused("the shard '" + name + "' was not added: the servers " + servers + " are already the shard '"
-                        + other.name() + "' of this cluster");
+                throw refused("the shard '" + name + "' was not added: the servers " + servers
+                        + " are already the shard '" + other.name() + "' of this cluster");
             }
         }
         List<Topology.Shard> shards = new ArrayList<>(now.shards());
@@ -80,22 +81,26 @@ public final class TopologyChanges {
                     + now.shards().stream().map(Topology.Shard::name).toList());
         }
         if (shard.id() == Topology.HOME) {
-            throw refused(now.shards().size() == 1
-                    ? "the shard 'home' is the last one, and cannot be removed"
-                    : "the shard 'home' holds the ordinary caches and all definitions, and cannot be removed");
+            throw refused(
+                    now.shards().size() == 1
+                            ? "the shard 'home' is the last one, and cannot be removed"
+                            : "the shard 'home' holds the ordinary caches and all definitions, and cannot be removed");
         }
         return shard;
     }
 
     private static Topology with(Topology now, Topology.Shard changed) {
-        return now.next(now.shards().stream().map(shard -> shard.id() == changed.id() ? changed : shard).toList());
+        return now.next(now.shards().stream()
+                .map(shard -> shard.id() == changed.id() ? changed : shard)
+                .toList());
     }
 
     private static void requireSettled(Topology now) {
         if (!now.isSettled()) {
             String what = now.shards().stream()
                     .filter(shard -> shard.state() != Topology.State.ACTIVE)
-                    .map(shard -> "the shard '" + shard.name() + "' is being " + (shard.isStaying() ? "added" : "removed"))
+                    .map(shard ->
+                            "the shard '" + shard.name() + "' is being " + (shard.isStaying() ? "added" : "removed"))
                     .findFirst()
                     .orElse("a repair is running");
             throw refused("another change is in progress: " + what + "; wait for it with: concord shards rebalance");

@@ -100,7 +100,9 @@ final class ChangeMerger {
         Change.Kind kind = change.kind();
         if (kind == Change.Kind.SLOTS_RELEASED) {
             source.lastRelease = Math.max(source.lastRelease, change.stamp());
-        } else if (kind == Change.Kind.DESTROYED ? shardId == Topology.HOME : kind != Change.Kind.SLOTS_ACTIVATED && change.stamp() > source.skipUpTo) {
+        } else if (kind == Change.Kind.DESTROYED
+                ? shardId == Topology.HOME
+                : kind != Change.Kind.SLOTS_ACTIVATED && change.stamp() > source.skipUpTo) {
             Change.Kind shown = kind == Change.Kind.SLOTS_CLEARED ? Change.Kind.CLEARED : kind;
             listener.changed(new Change(shown, cacheId, change.key(), change.before(), change.after(), change.stamp()));
         }

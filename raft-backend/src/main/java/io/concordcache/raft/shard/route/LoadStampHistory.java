@@ -40,13 +40,16 @@ final class LoadStampHistory {
         long[] stamps = new long[shards.size()];
         for (int i = 0; i < stamps.length; i++) {
             CacheStore store = shards.get(i).storeOrNull();
-            stamps[i] = store == null ? BEFORE_ALL : Math.max(BEFORE_ALL, Math.max(store.loadStamp(), store.lastStamp()));
+            stamps[i] =
+                    store == null ? BEFORE_ALL : Math.max(BEFORE_ALL, Math.max(store.loadStamp(), store.lastStamp()));
         }
         Map.Entry<Long, Sample> last = recent.lastEntry();
         if (last != null && last.getValue().shards.equals(shards) && Arrays.equals(last.getValue().stamps, stamps)) {
             return last.getKey();
         }
-        long issued = Stamp.next(Math.max(stamps[0], last == null ? 0 : last.getKey()), directory.home().store().nowMillis());
+        long issued = Stamp.next(
+                Math.max(stamps[0], last == null ? 0 : last.getKey()),
+                directory.home().store().nowMillis());
         recent.put(issued, new Sample(shards, stamps));
         if (recent.size() > RECENT) {
             retire(recent.pollFirstEntry());

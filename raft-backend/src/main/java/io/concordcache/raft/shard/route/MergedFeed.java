@@ -62,7 +62,9 @@ final class MergedFeed implements CacheStore.Subscription {
         var unused = directory.refreshHome();
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS);
         followShards();
-        while (isIncomplete() && System.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
+        while (isIncomplete()
+                && System.nanoTime() - deadline < 0
+                && !Thread.currentThread().isInterrupted()) {
             directory.refreshAll();
             LockSupport.parkNanos(POLL_NANOS);
         }
@@ -73,7 +75,9 @@ final class MergedFeed implements CacheStore.Subscription {
         return !router.isDestroyed()
                 && router.directory().connections().stream()
                         .anyMatch(shard -> shard.failure() == null
-                                && subscriptions.getOrDefault(shard, Optional.empty()).isEmpty());
+                                && subscriptions
+                                        .getOrDefault(shard, Optional.empty())
+                                        .isEmpty());
     }
 
     /** Subscribes to new shards, and leaves removed ones. Does not block. */

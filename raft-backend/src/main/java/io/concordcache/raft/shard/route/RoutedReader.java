@@ -58,7 +58,8 @@ final class RoutedReader implements EntryReader {
                 return each.reader;
             }
         }
-        NearBounds share = near == null ? null : new NearBounds(Math.max(1, near.maxEntries() / all.size()), near.maxStaleness());
+        NearBounds share =
+                near == null ? null : new NearBounds(Math.max(1, near.maxEntries() / all.size()), near.maxStaleness());
         ShardReader[] more = Arrays.copyOf(readers, readers.length + 1);
         more[more.length - 1] = new ShardReader(shard, shard.store().reader(router.partitionId(), share));
         readers = more;
@@ -99,7 +100,10 @@ final class RoutedReader implements EntryReader {
 
     @Override
     public synchronized long copyHits() {
-        return earlierHits + Arrays.stream(readers).mapToLong(each -> each.reader.copyHits()).sum();
+        return earlierHits
+                + Arrays.stream(readers)
+                        .mapToLong(each -> each.reader.copyHits())
+                        .sum();
     }
 
     @Override

@@ -71,7 +71,8 @@ final class RoutedReads {
             }
             boolean hasOwner = next.isEmpty();
             List<FutureTask<List<Integer>>> reads = new ArrayList<>();
-            groups.forEach((shard, indexes) -> reads.add(new FutureTask<>(() -> read(shard, keys, indexes, level, entries))));
+            groups.forEach(
+                    (shard, indexes) -> reads.add(new FutureTask<>(() -> read(shard, keys, indexes, level, entries))));
             try {
                 reads.stream().skip(1).forEach(router.directory().executor()::execute);
             } catch (RejectedExecutionException e) {
@@ -151,7 +152,8 @@ final class RoutedReads {
             SlotRouter.Retry retry = null;
             while (!current.hasNext() && !left.isEmpty()) {
                 retry = retry == null ? router.retry() : retry;
-                ShardConnection shard = router.split(left).keySet().stream().findFirst().orElse(null);
+                ShardConnection shard =
+                        router.split(left).keySet().stream().findFirst().orElse(null);
                 if (shard != null && list(shard)) {
                     retry = null;
                 } else {

@@ -67,22 +67,32 @@ final class RoutedWrites {
         } else if (command instanceof Command.LockKey lock) {
             return single(lock.key(), shard -> new Command.LockKey(partitionId, lock.key(), lock.ttlMillis()), retry);
         } else if (command instanceof Command.UnlockKey unlock) {
-            return single(unlock.key(), shard -> new Command.UnlockKey(partitionId, unlock.key(), unlock.lock()), retry);
+            return single(
+                    unlock.key(), shard -> new Command.UnlockKey(partitionId, unlock.key(), unlock.lock()), retry);
         } else if (command instanceof Command.Batch batch) {
             return new SplitBatch(batch.writes(), stamps, retry).send();
         } else if (command instanceof Command.FenceLoads fence) {
             Set<Integer> slots = fence.keys().stream().map(SlotSet::slotOf).collect(Collectors.toSet());
-            return cover(slots.isEmpty() ? SlotSet.ALL : SlotSet.where(slots::contains), share -> fence(fence, share), false, retry);
+            return cover(
+                    slots.isEmpty() ? SlotSet.ALL : SlotSet.where(slots::contains),
+                    share -> fence(fence, share),
+                    false,
+                    retry);
         }
         return clear(SlotSet.ALL);
     }
 
     CompletableFuture<List<Outcome>> clear(SlotSet slots) {
-        return cover(slots, share -> new Command.Sharding(new ShardCommand.ClearSlots(partitionId, share)), false, router.retry());
+        return cover(
+                slots,
+                share -> new Command.Sharding(new ShardCommand.ClearSlots(partitionId, share)),
+                false,
+                router.retry());
     }
 
     private Command fence(Command.FenceLoads fence, SlotSet share) {
-        return new Command.FenceLoads(partitionId, fence.keys().stream().filter(share::containsKey).toList());
+        return new Command.FenceLoads(
+                partitionId, fence.keys().stream().filter(share::containsKey).toList());
     }
 
     private Command.Write translate(Command.Write write, ShardConnection shard, LoadStampHistory stamps) {
@@ -117,7 +127,8 @@ final class RoutedWrites {
         });
     }
 
-    private CompletableFuture<List<Outcome>> single(Bytes key, Function<ShardConnection, Command> command, SlotRouter.Retry retry) {
+    private CompletableFuture<List<Outcome>> single(
+            Bytes key, Function<ShardConnection, Command> command, SlotRouter.Retry retry) {
         ShardConnection owner = router.ownerOf(key);
         if (owner == null) {
             return later(retry, false, 1, () -> single(key, command, retry));
@@ -138,9 +149,9 @@ final class RoutedWrites {
             return CompletableFuture.completedFuture(Collections.nCopies(outcomes, NO_CACHE));
         }
         try {
-            Executor delayed = CompletableFuture.delayedExecutor(retry.next(hasOwner), TimeUnit.NANOSECONDS, Runnable::run);
-            return CompletableFuture.runAsync(() -> {}, delayed)
-                    .thenComposeAsync(waited -> again.get(), this::execute);
+            Executor delayed =
+                    CompletableFuture.delayedExecutor(retry.next(hasOwner), TimeUnit.NANOSECONDS, Runnable::run);
+            return CompletableFuture.runAsync(() -> {}, delayed).thenComposeAsync(waited -> again.get(), this::execute);
         } catch (StoreException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -166,7 +177,9 @@ final class RoutedWrites {
                 Reply reply = each.getValue().join();
                 Outcome outcome = reply.applied(0);
                 failure = graver(failure, reply.failure);
-                left = outcome == null ? left : left.minus(each.getKey().intersection(SlotSet.of(outcome.beforeValue())));
+                left = outcome == null
+                        ? left
+                        : left.minus(each.getKey().intersection(SlotSet.of(outcome.beforeValue())));
             }
             SlotSet rest = left;
             boolean isPartial = hasApplied || !rest.equals(slots);
@@ -176,7 +189,8 @@ final class RoutedWrites {
             if (rest.isEmpty()) {
                 return CompletableFuture.completedFuture(List.of(DONE));
             }
-            boolean hasOwner = router.split(rest).values().stream().mapToInt(SlotSet::size).sum() == rest.size();
+            boolean hasOwner =
+                    router.split(rest).values().stream().mapToInt(SlotSet::size).sum() == rest.size();
             return partialIf(isPartial, later(retry, hasOwner, 1, () -> cover(rest, command, isPartial, retry)));
         });
     }
@@ -202,7 +216,8 @@ final class RoutedWrites {
                 : new OutcomeUnknownException(message + note, failure);
     }
 
-    private static CompletableFuture<List<Outcome>> partialIf(boolean isPartial, CompletableFuture<List<Outcome>> rest) {
+    private static CompletableFuture<List<Outcome>> partialIf(
+            boolean isPartial, CompletableFuture<List<Outcome>> rest) {
         return rest.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                 isPartial && Causes.of(failure) instanceof StoreException known ? partial(known) : Causes.of(failure)));
     }
@@ -233,7 +248,9 @@ final class RoutedWrites {
             }
             Map<ShardConnection, CompletableFuture<Reply>> replies = new LinkedHashMap<>();
             groups.forEach((shard, indexes) -> {
-                List<Command.Write> share = indexes.stream().map(i -> translate(writes.get(i), shard, stamps)).toList();
+                List<Command.Write> share = indexes.stream()
+                        .map(i -> translate(writes.get(i), shard, stamps))
+                        .toList();
                 replies.put(shard, RoutedWrites.this.send(shard, new Command.Batch(partitionId, share)));
             });
             boolean hadOwner = hasOwner;
@@ -245,11 +262,15 @@ final class RoutedWrites {
         }
 
         private CompletableFuture<List<Outcome>> collect(
-                Map<ShardConnection, List<Integer>> groups, Map<ShardConnection, CompletableFuture<Reply>> replies, boolean hasOwner) {
+                Map<ShardConnection, List<Integer>> groups,
+                Map<ShardConnection, CompletableFuture<Reply>> replies,
+                boolean hasOwner) {
             StoreException failure = null;
             for (Map.Entry<ShardConnection, List<Integer>> group : groups.entrySet()) {
-                Reply reply = Objects.requireNonNull(replies.get(group.getKey())).join();
-                if (reply.failure != null && !router.hasMovedAway(group.getKey(), reply.failure, keysAt(group.getValue()))) {
+                Reply reply =
+                        Objects.requireNonNull(replies.get(group.getKey())).join();
+                if (reply.failure != null
+                        && !router.hasMovedAway(group.getKey(), reply.failure, keysAt(group.getValue()))) {
                     failure = graver(failure, reply.failure);
                 }
                 for (int i = 0; i < group.getValue().size(); i++) {

@@ -113,8 +113,10 @@ public final class RoutingStore implements CacheStore {
             }
             throw e;
         }
-        PartitionedCache cache = new PartitionedCache(new SlotRouter(directory, info.id(), info.definition().name()), stamps);
-        Objects.requireNonNullElse(partitioned.putIfAbsent(info.id(), cache), cache).update();
+        PartitionedCache cache = new PartitionedCache(
+                new SlotRouter(directory, info.id(), info.definition().name()), stamps);
+        Objects.requireNonNullElse(partitioned.putIfAbsent(info.id(), cache), cache)
+                .update();
         directory.refreshAll();
         if (polling.compareAndSet(false, true)) {
             directory.executor().execute(this::poll);
@@ -154,7 +156,9 @@ public final class RoutingStore implements CacheStore {
             return destroy(destroy);
         }
         PartitionedCache cache = partitioned.isEmpty() ? null : partitioned.get(RoutedWrites.cacheOf(command));
-        return cache == null ? home.execute(command) : Answers.await(cache.submit(command), operationTimeout()).get(0);
+        return cache == null
+                ? home.execute(command)
+                : Answers.await(cache.submit(command), operationTimeout()).get(0);
     }
 
     private Outcome create(Command.CreateCache create) {
@@ -192,7 +196,8 @@ public final class RoutingStore implements CacheStore {
             while (System.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
                 ClusterView view = ClusterView.of(directory.readAll(Duration.ofNanos(deadline - System.nanoTime())));
                 if (view.states().size() < directory.connections().size()
-                        || view.caches().stream().allMatch(cache -> cache.info().id() != partitionId || view.isBalanced(cache))) {
+                        || view.caches().stream()
+                                .allMatch(cache -> cache.info().id() != partitionId || view.isBalanced(cache))) {
                     return;
                 }
                 LockSupport.parkNanos(POLL_NANOS);
@@ -223,7 +228,9 @@ public final class RoutingStore implements CacheStore {
 
     private static CompletableFuture<List<Outcome>> submitWhenConnected(ShardConnection shard, Command command) {
         CacheStore store = shard.storeOrNull();
-        return store != null ? store.submit(command) : shard.refresh().thenCompose(state -> shard.store().submit(command));
+        return store != null
+                ? store.submit(command)
+                : shard.refresh().thenCompose(state -> shard.store().submit(command));
     }
 
     @Override
@@ -269,7 +276,8 @@ public final class RoutingStore implements CacheStore {
     @Override
     public List<SlotSet> slotsByShard(long cacheId) {
         PartitionedCache cache = find(cacheId);
-        List<SlotSet> groups = new ArrayList<>(cache == null ? List.of() : cache.router.split(SlotSet.ALL).values());
+        List<SlotSet> groups = new ArrayList<>(
+                cache == null ? List.of() : cache.router.split(SlotSet.ALL).values());
         SlotSet unknown = groups.stream().reduce(SlotSet.ALL, SlotSet::minus);
         if (!unknown.isEmpty()) {
             groups.add(unknown);
@@ -305,7 +313,9 @@ public final class RoutingStore implements CacheStore {
     @Override
     public LongUnaryOperator loadStamps() {
         long ordinary = home.loadStamp();
-        long issued = partitioned.isEmpty() ? ordinary : stamps.issue(); // every later one is above the home shard's timestamp
+        long issued = partitioned.isEmpty()
+                ? ordinary
+                : stamps.issue(); // every later one is above the home shard's timestamp
         return cacheId -> find(cacheId) == null ? ordinary : issued;
     }
 

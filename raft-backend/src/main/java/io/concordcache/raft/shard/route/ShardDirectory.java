@@ -159,7 +159,9 @@ public final class ShardDirectory implements AutoCloseable {
      * @throws StoreException if the home shard does not respond
      */
     public ShardState refreshHome() {
-        ShardState state = await(home.refresh(), System.nanoTime() + 2 * home.store().operationTimeout().toNanos());
+        ShardState state = await(
+                home.refresh(),
+                System.nanoTime() + 2 * home.store().operationTimeout().toNanos());
         if (state == null) {
             StoreException failure = home.failure();
             throw failure != null

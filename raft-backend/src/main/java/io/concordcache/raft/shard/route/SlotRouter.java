@@ -132,7 +132,8 @@ final class SlotRouter {
 
     /** Returns whether a call that a shard has not applied is routed again, because its keys have moved away meanwhile. */
     boolean hasMovedAway(ShardConnection shard, Throwable failure, List<Bytes> keys) {
-        return failure instanceof StoreUnavailableException && keys.stream().map(this::ownerOf).allMatch(owner -> owner != null && !owner.equals(shard));
+        return failure instanceof StoreUnavailableException
+                && keys.stream().map(this::ownerOf).allMatch(owner -> owner != null && !owner.equals(shard));
     }
 
     /** Adds the shard's name to a failure, and keeps its type. */
@@ -177,7 +178,8 @@ final class SlotRouter {
                 }
             }
             if (elapsed >= timeout.toNanos()) {
-                throw new StoreUnavailableException("not applied within " + timeout.toMillis() + " ms: no shard serves a"
+                throw new StoreUnavailableException("not applied within " + timeout.toMillis()
+                        + " ms: no shard serves a"
                         + " hash slot of the cache '" + name + "', because it is moving or its shard lost data; see:"
                         + " concord shards list");
             }

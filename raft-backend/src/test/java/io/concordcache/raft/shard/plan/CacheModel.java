@@ -103,7 +103,9 @@ final class CacheModel {
         KeyState state = keys.get(write.key());
         boolean isLocked = state.isLockedAt(stamp) && state.lockToken != write.lock();
         Violation.check(
-                isLocked == (outcome.status() == Outcome.Status.LOCKED), Violation.Kind.LOCK, () -> write + ": " + outcome);
+                isLocked == (outcome.status() == Outcome.Status.LOCKED),
+                Violation.Kind.LOCK,
+                () -> write + ": " + outcome);
         if (isLocked) {
             return;
         }
@@ -127,7 +129,8 @@ final class CacheModel {
             state.writes++;
         } else if (write.then() instanceof Mutation.Touch touch) {
             Entry before = state.entry;
-            state.entry = before == null ? null : Entry.of(before.value(), before.version(), deadline(touch.expiry(), stamp));
+            state.entry =
+                    before == null ? null : Entry.of(before.value(), before.version(), deadline(touch.expiry(), stamp));
         } else {
             state.entry = null;
             state.writes++;
@@ -168,7 +171,8 @@ final class CacheModel {
     /** Recreates those of the slots that had no owner; a duplicate of the repair finds none. */
     private void recreated(SlotSet slots) {
         SlotSet lost = slots.minus(lastOwned);
-        Violation.check(lost.minus(mayBeLost).isEmpty(), Violation.Kind.WRONG_ENTRY, () -> "a repair emptied intact slots");
+        Violation.check(
+                lost.minus(mayBeLost).isEmpty(), Violation.Kind.WRONG_ENTRY, () -> "a repair emptied intact slots");
         mayBeLost = mayBeLost.minus(lost);
         keys.replaceAll((key, state) -> lost.containsKey(key) ? new KeyState(key) : state);
     }
@@ -190,16 +194,22 @@ final class CacheModel {
         for (SimulatedShard shard : shards) {
             SlotSet own = shard.owned(partitionId);
             Violation.check(
-                    owned.intersection(own).isEmpty(), Violation.Kind.TWO_OWNERS, () -> shard.name + " owns another's slots");
+                    owned.intersection(own).isEmpty(),
+                    Violation.Kind.TWO_OWNERS,
+                    () -> shard.name + " owns another's slots");
             owned = owned.union(own);
             Partition.Outgoing move = shard.outgoing(partitionId);
             accounted = move == null ? accounted : accounted.union(move.slots());
         }
         lastOwned = owned;
-        Violation.check(owned.union(accounted).equals(SlotSet.ALL), Violation.Kind.NO_OWNER, () -> "slots have vanished");
+        Violation.check(
+                owned.union(accounted).equals(SlotSet.ALL), Violation.Kind.NO_OWNER, () -> "slots have vanished");
         for (SimulatedShard shard : shards) {
             Violation.check(
-                    shard.leased.getOrDefault(partitionId, SlotSet.NONE).intersection(owned).isEmpty(),
+                    shard.leased
+                            .getOrDefault(partitionId, SlotSet.NONE)
+                            .intersection(owned)
+                            .isEmpty(),
                     Violation.Kind.STALE_LEASE,
                     () -> "a lease on " + shard.name + " may serve slots that have a new owner");
         }
@@ -212,7 +222,8 @@ final class CacheModel {
         }
         for (KeyState state : keys.values()) {
             Entry actual = reader.get(state.key);
-            Entry expected = owned.containsKey(state.key) ? state.entryAt(shard.state().lastStamp()) : null;
+            Entry expected =
+                    owned.containsKey(state.key) ? state.entryAt(shard.state().lastStamp()) : null;
             Violation.check(
                     Objects.equals(actual, expected),
                     Violation.Kind.WRONG_ENTRY,

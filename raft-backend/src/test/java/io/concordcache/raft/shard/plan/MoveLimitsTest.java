@@ -41,6 +41,7 @@ class MoveLimitsTest {
 
     @Test
     void theTimeoutFallsBackAfterAFastMove() {
-        assertThat(new MoveLimits(64 << 10, 60_000).after(50, true).freezeMillis()).isEqualTo(2_000);
+        assertThat(new MoveLimits(64 << 10, 60_000).after(50, true).freezeMillis())
+                .isEqualTo(2_000);
     }
 }

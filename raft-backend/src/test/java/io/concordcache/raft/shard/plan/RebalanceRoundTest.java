@@ -1,18 +1,18 @@
 package io.concordcache.raft.shard.plan;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.SlotChunk;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.ShardIdentity;
+import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Topology;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.UnaryOperator;
@@ -35,7 +35,9 @@ class RebalanceRoundTest {
     }
 
     private void change(UnaryOperator<Topology> decide) {
-        assertThat(cluster.apply(home, new ShardCommand.SetTopology(decide.apply(cluster.topology()))).held()).isTrue();
+        assertThat(cluster.apply(home, new ShardCommand.SetTopology(decide.apply(cluster.topology())))
+                        .held())
+                .isTrue();
     }
 
     private void add() {
@@ -43,7 +45,8 @@ class RebalanceRoundTest {
     }
 
     private RebalanceRound.Result round() {
-        RebalanceRound.Result result = new RebalanceRound(network.newPort(), MoveLimits.INITIAL, topology -> true).run();
+        RebalanceRound.Result result =
+                new RebalanceRound(network.newPort(), MoveLimits.INITIAL, topology -> true).run();
         cluster.report(result.problem());
         return result;
     }
@@ -64,7 +67,9 @@ class RebalanceRoundTest {
         add();
         runUntilIdle();
         ShardCommand late = new ShardCommand.Fence(
-                home.identity().homeId(), cluster.topology().shard(added.name).id(), home.identity().epoch());
+                home.identity().homeId(),
+                cluster.topology().shard(added.name).id(),
+                home.identity().epoch());
         change(now -> TopologyChanges.remove(now, added.name));
         runUntilIdle();
         added.isDown = false;
@@ -82,7 +87,8 @@ class RebalanceRoundTest {
         runUntilIdle();
         ShardIdentity identity = added.identity();
 
-        Outcome fenced = cluster.apply(added, new ShardCommand.Fence(identity.homeId(), identity.shardId() + 1, identity.epoch() + 1));
+        Outcome fenced = cluster.apply(
+                added, new ShardCommand.Fence(identity.homeId(), identity.shardId() + 1, identity.epoch() + 1));
 
         assertThat(fenced.held()).isFalse();
     }
@@ -112,7 +118,8 @@ class RebalanceRoundTest {
         // What the shard has after a Leave, a new Define and the arrival of one slot.
         int first = before.owned().toArray()[0];
         SlotSet one = SlotSet.where(slot -> slot == first);
-        Partition after = new Partition(one, null, null, before.maxEntries(), before.maxBytes(), before.lastGain() + 1, 0);
+        Partition after =
+                new Partition(one, null, null, before.maxEntries(), before.maxBytes(), before.lastGain() + 1, 0);
 
         assertThat(after.ownedSince(before).minus(one)).isEqualTo(SlotSet.NONE);
     }
@@ -146,7 +153,8 @@ class RebalanceRoundTest {
         ShardPort recording = new ShardPort() {
             @Override
             public Outcome execute(Topology.Shard shard, Command command) {
-                if (command instanceof Command.Sharding sharding && sharding.step() instanceof ShardCommand.Repair repair) {
+                if (command instanceof Command.Sharding sharding
+                        && sharding.step() instanceof ShardCommand.Repair repair) {
                     repairs.add(shard.name() + (repair.adopt().isEmpty() ? " waits" : " adopts"));
                 }
                 return real.execute(shard, command);
@@ -185,7 +193,8 @@ class RebalanceRoundTest {
         round(); // defines the partition
 
         assertThat(round())
-                .isEqualTo(new RebalanceRound.Result(RebalanceRound.Progress.MOVE_FAILED, "shard 'shard1': the store is full"));
+                .isEqualTo(new RebalanceRound.Result(
+                        RebalanceRound.Progress.MOVE_FAILED, "shard 'shard1': the store is full"));
         assertThat(home.outgoing(partitionId)).isNull();
     }
 
@@ -203,7 +212,8 @@ class RebalanceRoundTest {
 
             IntStream.range(0, 30).forEach(i -> round());
 
-            assertThat((full.equals(added) ? other : added).owned(created).size()).isGreaterThan(SlotSet.SLOTS / 4);
+            assertThat((full.equals(added) ? other : added).owned(created).size())
+                    .isGreaterThan(SlotSet.SLOTS / 4);
             full.isFull = false;
             runUntilIdle();
         }

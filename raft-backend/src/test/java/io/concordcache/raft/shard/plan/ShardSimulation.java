@@ -124,7 +124,8 @@ final class ShardSimulation {
     }
 
     private RebalanceRound.Result round() {
-        MoveLimits limits = new MoveLimits(hasFaults && cluster.chance(50) ? cluster.random.nextInt(800) : 1 << 20, 2_000);
+        MoveLimits limits =
+                new MoveLimits(hasFaults && cluster.chance(50) ? cluster.random.nextInt(800) : 1 << 20, 2_000);
         cluster.count(runningRounds == 0 ? "rounds" : "overlapping rounds", 1);
         runningRounds++;
         try {
@@ -206,7 +207,10 @@ final class ShardSimulation {
     /** Runs rounds until there is nothing to do, with an operator who follows the advice in each reported problem. */
     private void converge() {
         RebalanceRound.Result result = round();
-        for (int i = 0; result.progress() != RebalanceRound.Progress.NONE || !result.problem().isEmpty(); i++) {
+        for (int i = 0;
+                result.progress() != RebalanceRound.Progress.NONE
+                        || !result.problem().isEmpty();
+                i++) {
             String problem = result.problem();
             Violation.check(i < MAX_ROUNDS_TO_CONVERGE, Violation.Kind.CONVERGENCE, () -> "no progress: " + problem);
             if (problem.contains("shards repair")) {
@@ -218,7 +222,9 @@ final class ShardSimulation {
             result = round();
         }
         Map<Long, ShardState> states = new TreeMap<>();
-        cluster.topology().shards().forEach(shard -> states.put(shard.id(), cluster.find(shard).describe()));
+        cluster.topology()
+                .shards()
+                .forEach(shard -> states.put(shard.id(), cluster.find(shard).describe()));
         ClusterView view = ClusterView.of(states);
         Violation.check(
                 view.topology().isSettled() && view.isBalanced(), Violation.Kind.CONVERGENCE, () -> "idle in " + view);
@@ -233,7 +239,9 @@ final class ShardSimulation {
         } else {
             change(now -> TopologyChanges.remove(now, shard.name));
         }
-        long share = new SlotPlacement(withShard).shareOf(withShard.shard(shard.name).id()).size();
+        long share = new SlotPlacement(withShard)
+                .shareOf(withShard.shard(shard.name).id())
+                .size();
         long before = cluster.counts.getOrDefault("released slots", 0L);
         converge();
         long moved = cluster.counts.getOrDefault("released slots", 0L) - before;

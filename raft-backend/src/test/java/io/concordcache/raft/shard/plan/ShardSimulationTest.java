@@ -48,13 +48,21 @@ class ShardSimulationTest {
         if (SEEDS >= 10) {
             assertThat(counts)
                     .containsKeys(
-                            "ATTACHED", "EXPIRED", "crashes", "late steps", "lost logs", "overlapping rounds", "reads", "stored loads");
+                            "ATTACHED",
+                            "EXPIRED",
+                            "crashes",
+                            "late steps",
+                            "lost logs",
+                            "overlapping rounds",
+                            "reads",
+                            "stored loads");
         }
     }
 
     private static String traceOf(long seed) {
         List<String> trace = new ArrayList<>();
-        assertThatThrownBy(new ShardSimulation(seed, BrokenRule.NONE, trace)::run).as("the replay of seed " + seed);
+        assertThatThrownBy(new ShardSimulation(seed, BrokenRule.NONE, trace)::run)
+                .as("the replay of seed " + seed);
         return String.join("\n", trace.subList(Math.max(0, trace.size() - TRACE_LINES), trace.size()));
     }
 

@@ -75,7 +75,9 @@ final class SimulatedClients {
     }
 
     private Expiry expiry() {
-        return cluster.chance(60) ? Expiry.ETERNAL : Expiry.after(1 + cluster.random.nextInt(cluster.chance(50) ? 300 : 5_000));
+        return cluster.chance(60)
+                ? Expiry.ETERNAL
+                : Expiry.after(1 + cluster.random.nextInt(cluster.chance(50) ? 300 : 5_000));
     }
 
     private Mutation put() {
@@ -126,15 +128,19 @@ final class SimulatedClients {
 
     /** A guarded load, whose timestamp is a sample of every shard's clock. */
     private void load(CacheModel cache, Bytes key) {
-        long[] sample = cluster.shards.stream().mapToLong(shard -> shard.state().lastStamp()).toArray();
+        long[] sample = cluster.shards.stream()
+                .mapToLong(shard -> shard.state().lastStamp())
+                .toArray();
         CacheModel.KeyState state = cache.keys.get(key);
         int writes = state.writes;
         later(cluster.random.nextInt(6), () -> {
             SimulatedShard shard = route(cache, key);
             Condition guard = new Condition.AbsentSince(sample[cluster.shards.indexOf(shard)]);
             boolean isStale = state.writes != writes && cluster.caches.contains(cache);
-            if (cluster.apply(shard, new Command.Write(cache.partitionId, key, guard, put())).held()) {
-                Violation.check(!isStale, Violation.Kind.STALE_LOAD, () -> shard.name + " stored a stale load of " + key);
+            if (cluster.apply(shard, new Command.Write(cache.partitionId, key, guard, put()))
+                    .held()) {
+                Violation.check(
+                        !isStale, Violation.Kind.STALE_LOAD, () -> shard.name + " stored a stale load of " + key);
                 cluster.count("stored loads", 1);
             }
         });

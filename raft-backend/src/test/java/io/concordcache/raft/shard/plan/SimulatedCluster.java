@@ -71,11 +71,15 @@ final class SimulatedCluster {
     }
 
     SimulatedShard find(Topology.Shard shard) {
-        return shards.stream().filter(each -> each.name.equals(shard.name())).findFirst().orElseThrow();
+        return shards.stream()
+                .filter(each -> each.name.equals(shard.name()))
+                .findFirst()
+                .orElseThrow();
     }
 
     boolean isMoving() {
-        return caches.stream().anyMatch(cache -> shards.stream().anyMatch(shard -> shard.outgoing(cache.partitionId) != null));
+        return caches.stream()
+                .anyMatch(cache -> shards.stream().anyMatch(shard -> shard.outgoing(cache.partitionId) != null));
     }
 
     boolean chance(int percent) {
@@ -128,7 +132,8 @@ final class SimulatedCluster {
             cache.check(shards);
             for (SimulatedShard shard : shards) {
                 Violation.check(
-                        topology().shard(shard.name) != null || shard.owned(cache.partitionId).isEmpty(),
+                        topology().shard(shard.name) != null
+                                || shard.owned(cache.partitionId).isEmpty(),
                         Violation.Kind.NO_OWNER,
                         () -> shard.name + " owns slots, but is not in the topology");
             }
@@ -143,7 +148,8 @@ final class SimulatedCluster {
     }
 
     void createCache() {
-        CacheDefinition definition = CacheDefinition.named("cache" + random.nextLong()).withPartitioned(true);
+        CacheDefinition definition =
+                CacheDefinition.named("cache" + random.nextLong()).withPartitioned(true);
         long id = apply(home(), new Command.CreateCache(definition)).afterVersion();
         caches.add(new CacheModel(Partition.idOf(id), keys));
     }
@@ -161,7 +167,9 @@ final class SimulatedCluster {
             cache.mayHaveLost(lost.owned(cache.partitionId));
             for (SimulatedShard shard : shards) {
                 Partition.Outgoing move = shard.outgoing(cache.partitionId);
-                if (move != null && (shard.equals(lost) || move.target() == lost.identity().shardId())) {
+                if (move != null
+                        && (shard.equals(lost)
+                                || move.target() == lost.identity().shardId())) {
                     cache.mayHaveLost(move.slots());
                 }
             }

@@ -92,7 +92,8 @@ final class SimulatedNetwork {
                 cluster.refreeze(shard, release.partitionId(), move);
             }
         } else if (breaks(BrokenRule.TARGET_CLOCK_PASSES_RELEASE) && step instanceof ShardCommand.Activate activate) {
-            return cluster.apply(shard, new ShardCommand.Activate(activate.epoch(), activate.partitionId(), activate.move(), 0));
+            return cluster.apply(
+                    shard, new ShardCommand.Activate(activate.epoch(), activate.partitionId(), activate.move(), 0));
         } else if (breaks(BrokenRule.ACTIVATION_REFUSES_LOADS) && step instanceof ShardCommand.Activate) {
             Map<Object, Object> floors = new TreeMap<>();
             shard.tamper("guard", arguments -> floors.put(arguments[0], arguments[1]));
@@ -162,7 +163,8 @@ final class SimulatedNetwork {
                 delayed.add(message);
             } else {
                 Outcome outcome = deliver(message);
-                if (breaks(BrokenRule.ACTIVATE_AFTER_ACKNOWLEDGED_RELEASE) && message.step() instanceof ShardCommand.Release) {
+                if (breaks(BrokenRule.ACTIVATE_AFTER_ACKNOWLEDGED_RELEASE)
+                        && message.step() instanceof ShardCommand.Release) {
                     return outcome;
                 }
             }

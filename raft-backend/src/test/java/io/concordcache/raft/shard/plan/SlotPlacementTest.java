@@ -23,7 +23,8 @@ class SlotPlacementTest {
     @ParameterizedTest
     @CsvSource({"'', 0", "a, 5427", "user:1, 1173", "user:2, 15167", "größe, 2841"})
     void theSlotOfAKeyNeverChanges(String key, int slot) {
-        assertThat(SlotSet.slotOf(Bytes.wrap(key.getBytes(StandardCharsets.UTF_8)))).isEqualTo(slot);
+        assertThat(SlotSet.slotOf(Bytes.wrap(key.getBytes(StandardCharsets.UTF_8))))
+                .isEqualTo(slot);
     }
 
     @ParameterizedTest
@@ -39,11 +40,15 @@ class SlotPlacementTest {
     void theSharesCoverAllSlotsAndAreBalancedWithinTenPercent(int shards) {
         Topology topology = topologyOf(shards);
         SlotPlacement placement = new SlotPlacement(topology);
-        List<SlotSet> shares = topology.shards().stream().map(shard -> placement.shareOf(shard.id())).toList();
+        List<SlotSet> shares = topology.shards().stream()
+                .map(shard -> placement.shareOf(shard.id()))
+                .toList();
 
         assertThat(shares.stream().reduce(SlotSet.NONE, SlotSet::union)).isEqualTo(SlotSet.ALL);
         assertThat(shares.stream().mapToInt(SlotSet::size).sum()).isEqualTo(SlotSet.SLOTS);
-        assertThat(shares).allSatisfy(share -> assertThat(share.size() * shards / (double) SlotSet.SLOTS).isBetween(0.9, 1.1));
+        assertThat(shares)
+                .allSatisfy(share -> assertThat(share.size() * shards / (double) SlotSet.SLOTS)
+                        .isBetween(0.9, 1.1));
     }
 
     @ParameterizedTest
@@ -57,6 +62,7 @@ class SlotPlacementTest {
         assertThat(without.shareOf(topology.shard(name).id())).isEqualTo(SlotSet.NONE);
         assertThat(topology.shards())
                 .filteredOn(shard -> !shard.name().equals(name))
-                .allSatisfy(shard -> assertThat(without.shareOf(shard.id()).minus(moving)).isEqualTo(with.shareOf(shard.id())));
+                .allSatisfy(shard ->
+                        assertThat(without.shareOf(shard.id()).minus(moving)).isEqualTo(with.shareOf(shard.id())));
     }
 }
