@@ -334,7 +334,7 @@ public final class StoreConnection implements AutoCloseable {
             return switch (outcome.status()) {
                 case HELD -> LockResult.YES;
                 case NO_CACHE -> LockResult.NO_REGION;
-                case FAILED, LOCKED ->
+                case FAILED, LOCKED, MOVED ->
                     throw new CacheException("this transaction's soft lock expired before the commit, after "
                             + settings.lockTimeout().toMillis() + " ms; it must be rolled back" + " (setting "
                             + RegionSettings.PREFIX + "lock-timeout)");
