@@ -24,6 +24,7 @@ final class LoadStampHistory {
     /** A timestamp before every write, with which a load is refused. */
     private static final long BEFORE_ALL = 1;
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
     private record Sample(List<ShardConnection> shards, long[] stamps) {}
 
     private final ShardDirectory directory;
