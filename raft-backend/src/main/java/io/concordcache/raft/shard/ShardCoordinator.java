@@ -83,7 +83,11 @@ public final class ShardCoordinator implements AutoCloseable {
         return start(server, server::leadingShardState, ShardClients.connectorOf(settings));
     }
 
-    /** @param leadingState supplies the local state without blocking; null unless this server leads a home shard */
+    /**
+     * Starts a coordinator on any store.
+     *
+     * @param leadingState supplies the local state without blocking; null unless this server leads a home shard
+     */
     public static ShardCoordinator start(
             CacheStore home, Supplier<@Nullable ShardState> leadingState, ShardConnector connector) {
         ShardCoordinator coordinator = new ShardCoordinator(home, leadingState, connector);

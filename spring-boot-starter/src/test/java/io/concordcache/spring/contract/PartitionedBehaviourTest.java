@@ -1,5 +1,6 @@
 package io.concordcache.spring.contract;
 
+import org.junit.jupiter.api.Test;
 import static io.concordcache.spring.contract.Application.newKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,7 +32,18 @@ class PartitionedBehaviourTest extends BehaviourSuite {
         cluster.close();
     }
 
-    @ParameterizedTest
+    /** The new cache's slots move after the transaction began, so its loads are refused like any that overlap a move. */
+    @Test
+    @Override
+    public void aCacheWorksInTheTransactionThatCreatesIt() {
+        String name = newKey();
+        new Entry(subject(), false).commit(() -> assertThat(methods().named(name, "key", () -> "first")).isEqualTo("first"));
+
+        String cached = methods().named(name, "key", () -> "second");
+
+        assertThat(methods().named(name, "key", () -> "third")).isEqualTo(cached);
+    }
+
     @EnumSource
     void anEvictionByAnotherInstanceReachesTheNearCacheOnEveryShard(Style style) {
         for (int round = 0; round < 10; round++) {
