@@ -331,6 +331,11 @@ final class StoreView implements CacheStore {
     }
 
     @Override
+    public boolean isPartitioned(long cacheId) {
+        return store.isPartitioned(recreator.id());
+    }
+
+    @Override
     public long loadStamp(long cacheId, long lockToken) {
         return store.loadStamp(recreator.id(), lockToken);
     }

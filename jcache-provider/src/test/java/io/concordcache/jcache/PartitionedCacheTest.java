@@ -1,5 +1,8 @@
 package io.concordcache.jcache;
 
+import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Stamp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -439,5 +442,46 @@ class PartitionedCacheTest {
         public void onExpired(Iterable<CacheEntryEvent<? extends String, ? extends Integer>> events) {
             onCreated(events);
         }
+    }
+
+    @Test
+    void aWriteThroughCreationSurvivesTheMoveOfItsKey() throws Exception {
+        Database database = new Database();
+        open(types().writeThrough(new SingletonFactory<>(database)));
+        String key = keysOn("c").iterator().next();
+        Gate gate = new Gate();
+        database.afterWrite.set(gate);
+        Call<Boolean> creation = new Call<>(() -> here.putIfAbsent(key, 1));
+        gate.awaitReached();
+        try {
+            cluster.admin().remove("c");
+            cluster.awaitBalanced();
+            gate.release();
+
+            assertThat(creation.get()).isTrue();
+            assertThat(there.get(key)).isEqualTo(1);
+        } finally {
+            cluster.admin().add("c", cluster.group("c").members());
+            cluster.awaitBalanced();
+        }
+    }
+
+    @Test
+    void aLoadDoesNotReplaceALaterWriteOnAShardWhoseClockIsBehind() {
+        Database database = new Database();
+        open(types().writeThrough(new SingletonFactory<>(database)));
+        String key = keysOn("b").iterator().next();
+        long ahead = Stamp.next(0, System.currentTimeMillis() + 700);
+        // The step fails, but sets the home shard's clock forward.
+        first.store().execute(new Command.Sharding(new ShardCommand.Activate(0, 0, 0, ahead)));
+        here.put(keysOn("home").iterator().next(), 0);
+
+        Load<Integer> load = here.beginLoad(key);
+        there.put(key, 2);
+
+        assertThat(load.store(1)).isFalse();
+        assertThat(there.get(key)).isEqualTo(2);
+        assertThat(here.beginReload(key, Duration.ZERO).store(3)).isTrue();
+        assertThat(there.get(key)).isEqualTo(3);
     }
 }

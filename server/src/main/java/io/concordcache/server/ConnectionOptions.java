@@ -1,5 +1,6 @@
 package io.concordcache.server;
 
+import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.client.AdminClient;
 import io.concordcache.raft.config.CliSettings;
 import io.concordcache.raft.config.SettingsLoader;
@@ -116,7 +117,18 @@ final class ConnectionOptions {
         return info;
     }
 
+    private static boolean isAddedShard(RoutingStore store) {
+        try {
+            return store.shardState().identity().isDataShard();
+        } catch (RequestRejectedException e) {
+            return false; // an older release
+        }
+    }
+
     private static String missingCacheHint(RoutingStore store, String name) {
+        if (isAddedShard(store)) {
+            return "these servers are an added shard; connect to the servers of the home shard";
+        }
         return store.caches().stream()
                 .map(cache -> cache.definition().name())
                 .filter(cache -> CacheDefinition.isRegion(cache)

@@ -116,7 +116,7 @@ final class WriteThrough {
     boolean putLoaded(Bytes key, Bytes value, long stamp, Runnable writer) {
         try (Locks held = new Locks()) {
             long version = held.lock(key).beforeVersion();
-            if (stamp != Stamp.ZERO && (version > stamp || !held.isUnwrittenSince(key, version, stamp))) {
+            if (stamp != Stamp.ZERO && !held.isLoadCurrent(key, stamp)) {
                 client.loads().refused.increment();
                 return false;
             }
@@ -191,6 +191,20 @@ final class WriteThrough {
                                     .held());
         }
 
+        /** Returns whether a locked key has not been written after a load timestamp. Only a shard can compare its versions with that. */
+        private boolean isLoadCurrent(Bytes key, long stamp) {
+            Lock lock = of(key);
+            if (lock.version != 0 && isPartitioned()) {
+                Mutation nothing = new Mutation.Touch(Expiry.UNCHANGED);
+                return client.write(write(lock, nothing).when(new Condition.UnwrittenSince(stamp))).held();
+            }
+            return lock.version <= stamp && isUnwrittenSince(key, lock.version, stamp);
+        }
+
+        private boolean isPartitioned() {
+            return client.store().isPartitioned(client.cacheId());
+        }
+
         boolean existed(Bytes key) {
             return of(key).version != 0;
         }
@@ -263,10 +277,11 @@ final class WriteThrough {
          * entry is the only safe choice. Returns a version.
          */
         private long repair(Lock lock, Command.Write failed) {
-            if (lock.version != 0 && failed.then() instanceof Mutation.Put put) {
+            if ((lock.version != 0 || isPartitioned()) && failed.then() instanceof Mutation.Put put) {
                 Expiry ttl = put.expiry().equals(Expiry.UNCHANGED) ? expiry.forCreation() : put.expiry();
-                Outcome created = CacheClient.unlessFull(() -> client.write(
-                        write(new Lock(lock.key, lock.token, 0, lock.stamp), new Mutation.Put(put.value(), ttl))));
+                // Slots that move to a shard invalidate its load timestamps, but a lock moves with its key.
+                Condition absent = isPartitioned() ? new Condition.AbsentUnderLock() : CacheClient.absentSince(lock.stamp);
+                Outcome created = CacheClient.unlessFull(() -> client.write(write(lock, new Mutation.Put(put.value(), ttl)).when(absent)));
                 if (created != null && created.held()) {
                     return created.afterVersion();
                 }

@@ -116,10 +116,12 @@ final class CacheData {
         Entry before = unexpiredEntry(key, stamp, changes);
         long beforeVersion = before == null ? 0 : before.version();
         Bytes returned = before == null || write.returning() == Command.Returning.NOTHING ? null : before.value();
-        if (!write.when().holds(before) || isStale(key, write.when())) {
+        if (!write.when().holds(before) 
+                || isStale(key, write.when())
+                || (write.when() instanceof Condition.AbsentUnderLock && !holdsLock(key, write.lock(), stamp))) {
             return new Outcome(Outcome.Status.FAILED, beforeVersion, returned, beforeVersion);
         }
-        boolean isCheck = write.when() instanceof Condition.AbsentSince && write.then() instanceof Mutation.Touch;
+        boolean isCheck = (write.when() instanceof Condition.AbsentSince || write.when() instanceof Condition.UnwrittenSince) && write.then() instanceof Mutation.Touch;
         if (write.lock() != 0 && !isCheck) {
             locks.remove(key);
         }
@@ -381,9 +383,13 @@ final class CacheData {
         return new Outcome(Outcome.Status.HELD, 0, null, stamp);
     }
 
-    Outcome unlock(Bytes key, long token, long stamp) {
+    private boolean holdsLock(Bytes key, long token, long stamp) {
         Lock lock = locks.get(key);
-        boolean held = lock != null && lock.token() == token && lock.deadlineMillis() > Stamp.millis(stamp);
+        return lock != null && lock.token() == token && lock.deadlineMillis() > Stamp.millis(stamp);
+    }
+
+    Outcome unlock(Bytes key, long token, long stamp) {
+        boolean held = holdsLock(key, token, stamp);
         if (held) {
             locks.remove(key);
         }

@@ -71,6 +71,9 @@ public sealed interface Command {
 
         @Override
         public int level() {
+            if (when instanceof Condition.AbsentUnderLock) {
+                return FeatureLevel.PARTITIONED_CACHES;
+            }
             return when instanceof Condition.AbsentSince || when instanceof Condition.UnwrittenSince
                     ? FeatureLevel.GUARDED_LOADS
                     : FeatureLevel.INITIAL;

@@ -54,6 +54,17 @@ public sealed interface Condition {
     }
 
     /**
+     * Holds if the key has no entry and the write's lock has not expired, so that no other caller has written the key since it was locked.
+     * Needs {@link FeatureLevel#PARTITIONED_CACHES}. {@link #holds} checks only the entry; the cache checks the lock.
+     */
+    record AbsentUnderLock() implements Condition {
+        @Override
+        public boolean holds(@Nullable Entry current) {
+            return current == null;
+        }
+    }
+
+    /**
      * Holds if the entry has this version. A client may send a placeholder for a version that is not known yet, see
      * {@link #ofCommandBefore}.
      */

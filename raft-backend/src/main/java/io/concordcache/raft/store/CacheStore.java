@@ -214,6 +214,11 @@ public interface CacheStore extends AutoCloseable {
         return stamp == 0 ? 0 : Math.max(stamp, lockToken);
     }
 
+    /** Returns whether this store routes the cache to shards, whose versions are not comparable with its load timestamps. */
+    default boolean isPartitioned(long cacheId) {
+        return false;
+    }
+
     /** Returns the {@linkplain #loadStamp(long, long) load timestamps} of all caches as of now, by cache id. Sends no request. */
     default LongUnaryOperator loadStamps() {
         long stamp = loadStamp();

@@ -240,7 +240,8 @@ public final class CommandCodec {
         PRESENT,
         VERSION_IS,
         ABSENT_SINCE,
-        UNWRITTEN_SINCE
+        UNWRITTEN_SINCE,
+        ABSENT_UNDER_LOCK
     }
 
     private enum MutationTag {
@@ -470,6 +471,8 @@ public final class CommandCodec {
         } else if (condition instanceof Condition.UnwrittenSince since) {
             EnumCodec.write(out, ConditionTag.UNWRITTEN_SINCE);
             out.writeLong(since.stamp());
+        } else if (condition instanceof Condition.AbsentUnderLock) {
+            EnumCodec.write(out, ConditionTag.ABSENT_UNDER_LOCK);
         } else {
             throw new IllegalStateException("no codec for condition " + condition.getClass());
         }
@@ -482,6 +485,7 @@ public final class CommandCodec {
             case PRESENT -> Condition.PRESENT;
             case ABSENT_SINCE -> new Condition.AbsentSince(in.readLong());
             case UNWRITTEN_SINCE -> new Condition.UnwrittenSince(in.readLong());
+            case ABSENT_UNDER_LOCK -> new Condition.AbsentUnderLock();
             case VERSION_IS -> new Condition.VersionIs(in.readLong());
         };
     }

@@ -43,6 +43,7 @@ final class WireArbitraries {
         all.put(Condition.Absent.class, Arbitraries.just(Condition.ABSENT));
         all.put(Condition.Present.class, Arbitraries.just(Condition.PRESENT));
         all.put(Condition.AbsentSince.class, Arbitraries.longs().map(Condition.AbsentSince::new));
+        all.put(Condition.AbsentUnderLock.class, Arbitraries.just(new Condition.AbsentUnderLock()));
         all.put(Condition.UnwrittenSince.class, Arbitraries.longs().map(Condition.UnwrittenSince::new));
         all.put(Condition.VersionIs.class, Arbitraries.longs().map(Condition.VersionIs::new));
         return all;

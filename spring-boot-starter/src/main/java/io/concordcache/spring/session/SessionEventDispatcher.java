@@ -39,7 +39,7 @@ final class SessionEventDispatcher implements ChangeListener, AutoCloseable {
         switch (change.kind()) {
             case CREATED, REMOVED, EXPIRED, EVICTED -> enqueue(change);
             case DESTROYED -> onPossibleLoss.run();
-            case UPDATED, TOUCHED, CLEARED -> {}
+            case UPDATED, TOUCHED, CLEARED, ATTACHED, DETACHED, SLOTS_RELEASED, SLOTS_ACTIVATED, SLOTS_CLEARED -> {}
         }
     }
 

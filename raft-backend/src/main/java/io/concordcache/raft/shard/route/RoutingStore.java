@@ -313,6 +313,11 @@ public final class RoutingStore implements CacheStore {
     }
 
     @Override
+    public boolean isPartitioned(long cacheId) {
+        return find(cacheId) != null;
+    }
+
+    @Override
     public LongUnaryOperator loadStamps() {
         long ordinary = home.loadStamp();
         long issued = partitioned.isEmpty()

@@ -61,8 +61,7 @@ class ShardSimulationTest {
 
     private static String traceOf(long seed) {
         List<String> trace = new ArrayList<>();
-        assertThatThrownBy(new ShardSimulation(seed, BrokenRule.NONE, trace)::run)
-                .as("the replay of seed " + seed);
+        assertThatThrownBy(new ShardSimulation(seed, BrokenRule.NONE, trace)::run, "the replay of seed %s", seed);
         return String.join("\n", trace.subList(Math.max(0, trace.size() - TRACE_LINES), trace.size()));
     }
 
