@@ -35,11 +35,33 @@ final class SlotRouter {
 
     private record Claim(ShardConnection shard, SlotSet slots, long gained) {}
 
+    /** The owner of each slot, as a small index, so that the table stays in the CPU's cache. */
+    private static final class OwnerTable {
+        private final @Nullable ShardConnection[] shards;
+        private final char[] indexes = new char[SlotSet.SLOTS];
+
+        /** A later claim overrides an earlier one. */
+        OwnerTable(List<Claim> claims) {
+            shards = new ShardConnection[claims.size() + 1];
+            for (int i = 1; i < shards.length; i++) {
+                shards[i] = claims.get(i - 1).shard;
+                for (int slot : claims.get(i - 1).slots.toArray()) {
+                    indexes[slot] = (char) i;
+                }
+            }
+        }
+
+        @Nullable
+        ShardConnection ownerOf(int slot) {
+            return shards[indexes[slot]];
+        }
+    }
+
     private final ShardDirectory directory;
     private final long cacheId;
     private final String name;
     private final Duration timeout;
-    private volatile @Nullable ShardConnection[] owners = new ShardConnection[SlotSet.SLOTS];
+    private volatile OwnerTable owners = new OwnerTable(List.of());
     private volatile List<Claim> claims = List.of();
     private volatile long changedNanos = System.nanoTime();
     private volatile boolean destroyed;
@@ -91,14 +113,8 @@ final class SlotRouter {
         }
         now.sort(Comparator.comparingLong(Claim::gained));
         if (!now.equals(claims)) {
-            @Nullable ShardConnection[] table = new ShardConnection[SlotSet.SLOTS];
-            for (Claim claim : now) {
-                for (int slot : claim.slots.toArray()) {
-                    table[slot] = claim.shard;
-                }
-            }
             changedNanos = System.nanoTime();
-            owners = table;
+            owners = new OwnerTable(now);
             claims = now;
         }
     }
@@ -106,7 +122,7 @@ final class SlotRouter {
     /** Returns the presumed owner of a key; null if none is known. */
     @Nullable
     ShardConnection ownerOf(Bytes key) {
-        return owners[SlotSet.slotOf(key)];
+        return owners.ownerOf(SlotSet.slotOf(key));
     }
 
     /** Splits slots by their presumed owners; those without one are left out. */
