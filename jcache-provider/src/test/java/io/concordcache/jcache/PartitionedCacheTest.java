@@ -1,8 +1,5 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Stamp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,8 +10,11 @@ import io.concordcache.jcache.RolesFixture.Gate;
 import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.shard.ShardedCluster;

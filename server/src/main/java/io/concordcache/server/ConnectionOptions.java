@@ -1,6 +1,5 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.client.AdminClient;
 import io.concordcache.raft.config.CliSettings;
 import io.concordcache.raft.config.SettingsLoader;
@@ -10,6 +9,7 @@ import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.RequestRejectedException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         name = "benchmarks/run shards",
         description =
                 "Measures partitioned caches: four shards against one, with one server process per shard and a JCache client."
-                        + " Takes under three minutes, and writes one table (.tsv) per part.",
+                        + " Takes about four minutes, and writes one table (.tsv) per part.",
         sortOptions = false,
         footerHeading = "%nExamples:%n",
         footer = {

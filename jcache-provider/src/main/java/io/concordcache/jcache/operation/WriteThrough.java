@@ -196,7 +196,8 @@ final class WriteThrough {
             Lock lock = of(key);
             if (lock.version != 0 && isPartitioned()) {
                 Mutation nothing = new Mutation.Touch(Expiry.UNCHANGED);
-                return client.write(write(lock, nothing).when(new Condition.UnwrittenSince(stamp))).held();
+                return client.write(write(lock, nothing).when(new Condition.UnwrittenSince(stamp)))
+                        .held();
             }
             return lock.version <= stamp && isUnwrittenSince(key, lock.version, stamp);
         }
@@ -280,8 +281,10 @@ final class WriteThrough {
             if ((lock.version != 0 || isPartitioned()) && failed.then() instanceof Mutation.Put put) {
                 Expiry ttl = put.expiry().equals(Expiry.UNCHANGED) ? expiry.forCreation() : put.expiry();
                 // Slots that move to a shard invalidate its load timestamps, but a lock moves with its key.
-                Condition absent = isPartitioned() ? new Condition.AbsentUnderLock() : CacheClient.absentSince(lock.stamp);
-                Outcome created = CacheClient.unlessFull(() -> client.write(write(lock, new Mutation.Put(put.value(), ttl)).when(absent)));
+                Condition absent =
+                        isPartitioned() ? new Condition.AbsentUnderLock() : CacheClient.absentSince(lock.stamp);
+                Outcome created = CacheClient.unlessFull(() -> client.write(
+                        write(lock, new Mutation.Put(put.value(), ttl)).when(absent)));
                 if (created != null && created.held()) {
                     return created.afterVersion();
                 }

@@ -116,12 +116,14 @@ final class CacheData {
         Entry before = unexpiredEntry(key, stamp, changes);
         long beforeVersion = before == null ? 0 : before.version();
         Bytes returned = before == null || write.returning() == Command.Returning.NOTHING ? null : before.value();
-        if (!write.when().holds(before) 
+        if (!write.when().holds(before)
                 || isStale(key, write.when())
                 || (write.when() instanceof Condition.AbsentUnderLock && !holdsLock(key, write.lock(), stamp))) {
             return new Outcome(Outcome.Status.FAILED, beforeVersion, returned, beforeVersion);
         }
-        boolean isCheck = (write.when() instanceof Condition.AbsentSince || write.when() instanceof Condition.UnwrittenSince) && write.then() instanceof Mutation.Touch;
+        boolean isCheck =
+                (write.when() instanceof Condition.AbsentSince || write.when() instanceof Condition.UnwrittenSince)
+                        && write.then() instanceof Mutation.Touch;
         if (write.lock() != 0 && !isCheck) {
             locks.remove(key);
         }

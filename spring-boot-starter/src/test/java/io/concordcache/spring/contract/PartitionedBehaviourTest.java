@@ -1,6 +1,5 @@
 package io.concordcache.spring.contract;
 
-import org.junit.jupiter.api.Test;
 import static io.concordcache.spring.contract.Application.newKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The contract on clients of three shards, with all caches partitioned. */
@@ -37,7 +36,9 @@ class PartitionedBehaviourTest extends BehaviourSuite {
     @Override
     public void aCacheWorksInTheTransactionThatCreatesIt() {
         String name = newKey();
-        new Entry(subject(), false).commit(() -> assertThat(methods().named(name, "key", () -> "first")).isEqualTo("first"));
+        new Entry(subject(), false)
+                .commit(() ->
+                        assertThat(methods().named(name, "key", () -> "first")).isEqualTo("first"));
 
         String cached = methods().named(name, "key", () -> "second");
 

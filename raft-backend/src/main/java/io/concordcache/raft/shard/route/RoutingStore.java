@@ -1,6 +1,5 @@
 package io.concordcache.raft.shard.route;
 
-import java.util.ArrayList;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
