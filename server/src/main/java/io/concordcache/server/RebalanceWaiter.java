@@ -73,9 +73,15 @@ final class RebalanceWaiter {
     private void track(ClusterView view) {
         ClusterView before = previous;
         previous = view;
-        if (before == null || before.topology().version() != view.topology().version()) {
+        boolean hasNewTopology =
+                before == null || before.topology().version() != view.topology().version();
+        if (hasNewTopology) {
             progressedNanos = System.nanoTime();
-        } else if (before.states().keySet().equals(view.states().keySet())) {
+        }
+        // The last move of a change is often seen together with the topology that completes it.
+        if (before != null
+                && (hasNewTopology
+                        || before.states().keySet().equals(view.states().keySet()))) {
             long moved = missingSlots(before) - missingSlots(view);
             if (moved > 0) {
                 movedSlots += moved;
