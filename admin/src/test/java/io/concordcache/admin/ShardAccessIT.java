@@ -138,7 +138,7 @@ class ShardAccessIT {
                 certificate operator read,write,admin *
                 certificate reader read pages
                 certificate writer write pages
-                certificate stranger read,write,admin other
+                certificate unauthorized read,write,admin other
                 certificate owner read,write *
                 certificate owner admin pages
                 """ + AdminPortFixture.grant("reader", "read pages") + AdminPortFixture.grant("writer", "write pages");
@@ -210,14 +210,14 @@ class ShardAccessIT {
     void rolesOnACacheHoldOnEveryShardAfterAMove() throws Exception {
         RoutingStore reader = connect("reader");
         RoutingStore writer = connect("writer");
-        RoutingStore stranger = connect("stranger");
+        RoutingStore unauthorized = connect("unauthorized");
         for (Bytes key : KEYS) {
             assertThat(reader.get(pages, key, ReadLevel.LINEARIZABLE)).isNotNull();
             assertThat(writer.execute(put(key)).held()).isTrue();
             assertForbidden("'write' on cache 'pages'", () -> reader.execute(put(key)));
             assertForbidden("'read' on cache 'pages'", () -> writer.get(pages, key, ReadLevel.LINEARIZABLE));
-            assertForbidden("'read' on cache 'pages'", () -> stranger.get(pages, key, ReadLevel.EVENTUAL));
-            assertForbidden("'write' on cache 'pages'", () -> stranger.execute(put(key)));
+            assertForbidden("'read' on cache 'pages'", () -> unauthorized.get(pages, key, ReadLevel.EVENTUAL));
+            assertForbidden("'write' on cache 'pages'", () -> unauthorized.execute(put(key)));
         }
         assertForbidden("'write' on cache 'pages'", () -> reader.execute(new Command.Clear(pages)));
         assertAudited("CN=reader", "clear cache pages on this shard", "failed");
