@@ -1,7 +1,6 @@
 package io.concordcache.server.deploy;
 
 import com.sun.net.httpserver.HttpServer;
-import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
@@ -15,6 +14,7 @@ import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.StoreSettings;
+import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.ReadLevel;
@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /**
  * The application of the recipes: a client or a member, depending on its environment. A member serves its health. A
@@ -38,6 +39,9 @@ final class Shop {
             "-cp",
             System.getProperty("java.class.path"),
             Shop.class.getName());
+    /** Starts a client whose cache is partitioned. */
+    static final List<String> PARTITIONED_COMMAND =
+            Stream.concat(COMMAND.stream(), Stream.of("partitioned")).toList();
 
     private static final int KEYS = 1000;
     private static final int PORT = 8080;
@@ -46,9 +50,9 @@ final class Shop {
     private final long cache;
     private final int[] acknowledged = new int[KEYS];
 
-    private Shop(CacheStore store) {
+    private Shop(CacheStore store, CacheDefinition definition) {
         this.store = store;
-        Outcome created = store.execute(new Command.CreateCache(CacheDefinition.named("visits")));
+        Outcome created = store.execute(new Command.CreateCache(definition));
         this.cache = created.afterVersion();
     }
 
@@ -58,10 +62,10 @@ final class Shop {
                 .node();
         CacheStore store = settings instanceof MemberSettings member
                 ? MemberStore.start(member)
-                : ClientStore.connect((ClientSettings) settings);
+                : ShardClients.connect((ClientSettings) settings);
         Runtime.getRuntime().addShutdownHook(new Thread(store::close));
         if (settings instanceof ClientSettings) {
-            Shop shop = new Shop(store);
+            Shop shop = new Shop(store, CacheDefinition.named("visits").withPartitioned(args.length > 0));
             System.out.println("open");
             System.out.println(shop.visit());
             System.exit(0);
