@@ -8,6 +8,7 @@ import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -26,7 +27,11 @@ final class MemberSupervisor implements AutoCloseable {
     /** How long startup keeps trying new incarnations. */
     private static final long RESTARTS_NANOS = TimeUnit.MINUTES.toNanos(2);
 
+    /** How long a restart waits for the previous incarnation to unlock the directory, after its close has timed out. */
+    private static final Duration UNLOCK_TIMEOUT = Duration.ofMinutes(2);
+
     private final MemberSettings settings;
+    private final Duration unlockTimeout;
     private final StoreRegistrations registrations;
 
     private volatile MemberLifecycle latest;
@@ -45,7 +50,12 @@ final class MemberSupervisor implements AutoCloseable {
      * @throws StartException if the start fails; the message says why and what to do
      */
     MemberSupervisor(MemberSettings settings, StoreRegistrations registrations) {
+        this(settings, registrations, UNLOCK_TIMEOUT);
+    }
+
+    MemberSupervisor(MemberSettings settings, StoreRegistrations registrations, Duration unlockTimeout) {
         this.settings = settings;
+        this.unlockTimeout = unlockTimeout;
         this.registrations = registrations;
         this.latest = MemberLauncher.open(settings, registrations, MemberLauncher.Handover.NONE);
     }
@@ -100,10 +110,17 @@ final class MemberSupervisor implements AutoCloseable {
         } while (!latest.awaitService());
     }
 
-    /** Closes an incarnation and waits, without a timeout, until it has unlocked the directory or the store is closed. */
+    /** Closes an incarnation and waits until it has unlocked the directory or the store is closed. */
     private void terminate(MemberLifecycle ended) {
         ended.close();
+        long began = System.nanoTime();
         while (!closed && !ended.terminated().isDone()) {
+            if (System.nanoTime() - began > unlockTimeout.toNanos()) {
+                throw new StartException(
+                        "the member in " + ended.components().directory.path()
+                                + " cannot restart: its previous incarnation is still closing its files after "
+                                + unlockTimeout.toSeconds() + " s; check the disk, and restart the process");
+            }
             if (Thread.currentThread().isInterrupted()) {
                 throw new StartException("interrupted while the store was starting");
             }

@@ -90,20 +90,23 @@ class MemberCloseIT {
     @Test
     @Tag("slow")
     @Tag("long")
-    void aRestartWaitsForAPreviousIncarnationThatIsStillClosing() throws Exception {
+    void aRestartWaitsForAPreviousIncarnationThatIsStillClosingButNotForever() throws Exception {
         CompletableFuture<Void> snapshot = new CompletableFuture<>();
         try (LocalCluster cluster = LocalCluster.start(3)) {
             TextCache.create(cluster.store("m3"));
             cluster.stop("m3");
             Disks.delete(cluster.directory("m3"));
             MemberSettings settings = cluster.settings(cluster.members().get(2), false);
-            try (MemberSupervisor supervisor = new MemberSupervisor(settings, registrations())) {
+            try (MemberSupervisor supervisor = new MemberSupervisor(settings, registrations(), Duration.ofSeconds(3))) {
                 MemberLifecycle first = supervisor.latest();
                 first.components().snapshotWriter.execute(snapshot::join);
                 assertThat(first.ended()).succeedsWithin(PATIENCE);
                 Thread.currentThread().interrupt(); // the close times out after 3 s instead of 45 s
                 first.close();
                 assertThat(Thread.interrupted()).isTrue();
+                assertThatThrownBy(supervisor::awaitService)
+                        .isInstanceOf(StartException.class)
+                        .hasMessageContaining("still closing its files after 3 s; check the disk");
 
                 CompletableFuture<Void> serving =
                         CompletableFuture.runAsync(supervisor::awaitService, task -> new Thread(task).start());
