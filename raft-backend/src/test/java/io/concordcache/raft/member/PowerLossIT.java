@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.backup.Backup;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.lease.ClientLeaseManager;
 import io.concordcache.raft.ratis.link.Caller;
+import io.concordcache.raft.ratis.log.LogFiles;
 import io.concordcache.raft.ratis.log.PowerLossFiles;
 import io.concordcache.raft.ratis.storage.Directories;
 import io.concordcache.raft.settings.Durability;
@@ -28,6 +32,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -76,6 +81,33 @@ class PowerLossIT extends FilesFixture {
         }
         try (MemberStore store = MemberStore.start(MemberSettings.durable(Durability.FSYNC, after))) {
             assertFilled(store, ENTRIES);
+        }
+    }
+
+    /** Other shards act on a step as soon as it is acknowledged, so losing it could leave slots with two owners. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aShardStepSurvivesWithDurabilityDisk(int members) throws IOException {
+        UnaryOperator<MemberSettings> watched = settings -> RecordCopier.with(
+                settings,
+                Map.of("directory", disk.resolve(settings.cluster().self().id())));
+        try (LocalCluster cluster = LocalCluster.start(members, watched)) {
+            MemberStore store = cluster.store(cluster.leader());
+            await().atMost(PATIENCE).until(() -> store.shardState().level() >= FeatureLevel.PARTITIONED_CACHES);
+            for (int epoch = 1; epoch <= 5; epoch++) {
+                assertThat(store.execute(new Command.Sharding(new ShardCommand.Fence(7, 2, epoch)))
+                                .held())
+                        .isTrue();
+                Path after = layer.survivors(temporary.resolve("after" + epoch));
+                long step = store.current().position().lastIndex();
+                int copies = 0;
+                for (Member member : cluster.members()) {
+                    Path group =
+                            RatisMember.groupDirectory(after.resolve(member.id()), MemberSettings.DEFAULT_CLUSTER_NAME);
+                    copies += LogFiles.check(group.resolve("current"), -1) >= step ? 1 : 0;
+                }
+                assertThat(copies).isGreaterThan(members / 2);
+            }
         }
     }
 

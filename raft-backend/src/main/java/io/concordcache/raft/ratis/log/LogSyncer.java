@@ -47,6 +47,7 @@ final class LogSyncer {
     private final boolean movesOpenFiles;
     private final ScheduledThreadPoolExecutor thread;
     private final AtomicBoolean due = new AtomicBoolean();
+    private final AtomicBoolean awaitedOnce = new AtomicBoolean();
     private final Queue<LogFile> ended = new ConcurrentLinkedQueue<>();
     /** A failed fsync may have dropped its pages, so no later one proves that the log is durable. */
     private volatile @Nullable IOException failure;
@@ -67,11 +68,22 @@ final class LogSyncer {
     /** Schedules an fsync after a write. */
     void scheduleSync() {
         if (!due.get() && due.compareAndSet(false, true)) {
-            try {
-                var unused = thread.schedule(this::sync, isAwaited ? 0 : PERIOD_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (RejectedExecutionException e) {
-                LOG.debug("fsync not scheduled: the log is closing and runs a final one", e);
-            }
+            schedule(isAwaited ? 0 : PERIOD_MILLIS);
+        }
+    }
+
+    /** Schedules an immediate fsync after a write that waits for it, although writes in general do not. */
+    void scheduleAwaitedSync() {
+        if (awaitedOnce.compareAndSet(false, true)) {
+            schedule(0);
+        }
+    }
+
+    private void schedule(long delayMillis) {
+        try {
+            var unused = thread.schedule(this::sync, delayMillis, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("fsync not scheduled: the log is closing and runs a final one", e);
         }
     }
 
@@ -92,6 +104,7 @@ final class LogSyncer {
 
     private void sync() {
         due.set(false); // later writes schedule another fsync
+        boolean hasWaiters = awaitedOnce.getAndSet(false) || isAwaited;
         LogFile file = target.beginSync();
         try {
             for (LogFile last = ended.poll(); last != null; last = ended.poll()) {
@@ -101,12 +114,12 @@ final class LogSyncer {
                 file.sync();
             }
             IOException earlier = failure;
-            if (isAwaited && earlier != null) {
+            if (hasWaiters && earlier != null) {
                 throw earlier;
             }
             target.done();
         } catch (IOException | RuntimeException e) {
-            if (isAwaited) {
+            if (hasWaiters) {
                 IOException cause = e instanceof IOException io ? io : new IOException(e);
                 failure = cause;
                 target.failed(cause);

@@ -57,7 +57,7 @@ public final class MemberLog implements RaftLog {
         /** Called after one of Ratis' own entries, such as a configuration, was appended. */
         void configured();
 
-        /** Called after each fsync, with durability {@code fsync} only. */
+        /** Called after each fsync that a write may have waited for. */
         void synced();
 
         /**
@@ -104,6 +104,9 @@ public final class MemberLog implements RaftLog {
     private volatile long replaced = NONE;
     /** The last index that the running fsync covers. */
     private volatile long covered = NONE;
+
+    /** Entries up to this index count as written only after their fsync; see {@link #requireSync}. */
+    private volatile long mustSync = NONE;
 
     private volatile boolean opened;
     private volatile boolean closed;
@@ -407,6 +410,16 @@ public final class MemberLog implements RaftLog {
         }
     }
 
+    /**
+     * Makes the entry with this index wait for its fsync, as with durability {@code fsync}, and the later ones for it. Call
+     * before it is appended, on the appending thread. Does nothing for a log without files.
+     */
+    public void requireSync(long index) {
+        if (syncer != null && !isForced) {
+            mustSync = Math.max(mustSync, index);
+        }
+    }
+
     /** On the leader: appends the entry of a request. */
     @Override
     public long append(long term, TransactionContext request) throws StateMachineException {
@@ -510,7 +523,9 @@ public final class MemberLog implements RaftLog {
         }
         timed.stop();
         metrics.onRaftLogAppendEntry();
-        if (syncer != null) {
+        if (syncer != null && entry.getIndex() <= mustSync) {
+            syncer.scheduleAwaitedSync();
+        } else if (syncer != null) {
             syncer.scheduleSync();
         }
         if (!entry.hasStateMachineLogEntry()) {
@@ -523,7 +538,7 @@ public final class MemberLog implements RaftLog {
         commits.added(entry);
         to.added(entry.getTerm(), size);
         last = TermIndex.valueOf(entry);
-        if (!isForced) {
+        if (!isForced && entry.getIndex() > mustSync && flushed >= entry.getIndex() - 1) {
             flushed = entry.getIndex();
         }
     }
@@ -687,13 +702,14 @@ public final class MemberLog implements RaftLog {
                 timed.stop();
             }
             metrics.onRaftLogFlush();
-            if (!isForced) {
-                return;
-            }
             List<Waiter> served = new ArrayList<>();
             writing.lock();
             try {
-                flushed = Math.max(flushed, covered);
+                long written = getNextIndex() - 1;
+                if (!isForced && flushed >= written) {
+                    return;
+                }
+                flushed = Math.max(flushed, isForced || covered < mustSync ? covered : written);
                 for (Waiter next = waiters.peek(); next != null && next.index <= flushed; next = waiters.peek()) {
                     served.add(waiters.remove());
                 }

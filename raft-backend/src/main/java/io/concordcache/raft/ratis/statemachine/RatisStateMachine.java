@@ -468,7 +468,19 @@ public final class RatisStateMachine extends BaseStateMachine {
                 } else {
                     leases.appendingUnknown(proto.getIndex());
                 }
-                watch.appending(proto.getIndex(), entry);
+                beforeAppend(proto.getIndex(), entry);
+            }
+        }
+    }
+
+    private void beforeAppend(long index, LogEntry entry) {
+        watch.appending(index, entry);
+        ServerComponents now = components;
+        for (Command command : entry.commands()) {
+            if (now != null
+                    && command instanceof Command.Sharding sharding
+                    && sharding.step().needsFsync()) {
+                now.log().requireSync(index);
             }
         }
     }
@@ -701,7 +713,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         public void appending(LogEntryProto entry, TransactionContext request) {
             if (request.getStateMachineContext() instanceof DecodedEntryCache.Written local) {
                 incoming.written(TermIndex.valueOf(entry), local);
-                watch.appending(entry.getIndex(), local.entry());
+                beforeAppend(entry.getIndex(), local.entry());
             }
         }
 

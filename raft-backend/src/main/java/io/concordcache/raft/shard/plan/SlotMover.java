@@ -78,9 +78,8 @@ final class SlotMover {
                 throw new StepFailedException("shard '" + source.name() + "' cancelled a move", null);
             }
             List<SlotChunk.KeyedEntry> entries = chunk.entries();
-            if (index == 0 || !entries.isEmpty()) {
-                require(target, new ShardCommand.Import(epoch, partitionId, source.id(), slots, index, chunk));
-            }
+            // Also the last, empty chunk: its fsync covers a large one, which enters the log in parts.
+            require(target, new ShardCommand.Import(epoch, partitionId, source.id(), slots, index, chunk));
             last = entries.isEmpty() ? null : entries.get(entries.size() - 1).key();
         }
     }

@@ -336,6 +336,29 @@ class MemberLogTest {
     }
 
     @Test
+    void anEntryThatRequiresAnFsyncHoldsBackOnlyUntilThatFsync() throws Exception {
+        try (MemberLog log = open(Durability.DISK, -1)) {
+            CompletableFuture<Void> release = holdFsync(log);
+            join(log.append(entries(1, 0, 3)));
+            log.requireSync(4);
+            List<CompletableFuture<Long>> held = new ArrayList<>(log.append(entries(1, 4, 4)));
+            held.addAll(log.append(entries(1, 5, 6)));
+            boolean wasWaiting = held.stream().noneMatch(CompletableFuture::isDone);
+            long flushed = log.getFlushIndex();
+            release.complete(null);
+            assertThat(wasWaiting).isTrue();
+            assertThat(flushed).isEqualTo(3);
+            join(held);
+
+            release = holdFsync(log);
+            List<CompletableFuture<Long>> later = log.append(entries(1, 7, 8));
+            release.complete(null);
+            assertThat(later).allMatch(CompletableFuture::isDone);
+            assertThat(log.getFlushIndex()).isEqualTo(8);
+        }
+    }
+
+    @Test
     void aSegmentThatIsReopenedBeforeItsFsyncStaysOpen() throws Exception {
         try (MemberLog log = open(Durability.DISK, -1)) {
             CompletableFuture<Void> release = holdFsync(log);
