@@ -1,5 +1,6 @@
 package io.concordcache.raft.core;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -147,7 +148,21 @@ final class CacheData {
 
     private boolean isWrittenSince(Bytes key, long stamp) {
         return !owner.isUnwrittenSince(key, stamp)
+                || (bySlot != null && !owner.isUnwrittenSince(slotRangeKey(SlotSet.slotOf(key)), stamp))
                 || (guard == null ? stamp < info.id() : guard.isHeld(key) || !guard.isNewer(key, stamp + 1));
+    }
+
+    /** In a partition: refuses the loads of these slots, and of others in their ranges, that began before the timestamp. */
+    void fenceLoads(SlotSet slots, long stamp) {
+        Arrays.stream(slots.toArray())
+                .mapToObj(CacheData::slotRangeKey)
+                .distinct()
+                .forEach(range -> owner.recordAbsentWrite(range, stamp));
+    }
+
+    /** The key that stands for 16 neighbouring slots in the write history, so that a move adds at most 1,024. Part of the snapshot format. */
+    private static Bytes slotRangeKey(int slot) {
+        return Bytes.wrap(new byte[] {(byte) 0xff, (byte) (slot >> 8), (byte) (slot & 0xf0)});
     }
 
     Outcome fenceLoads(List<Bytes> keys, long stamp) {

@@ -234,9 +234,9 @@ final class PartitionData {
         return HELD;
     }
 
-    /** The history of removed keys does not move, so all loads that are in progress are refused. */
+    /** The history of removed keys does not move, so the loads of these slots that are in progress are refused. */
     private void addSlots(Partition to, SlotSet slots, long stamp) {
-        cache().validator().raise(stamp - 1);
+        cache().fenceLoads(slots, stamp - 1);
         update(to.gaining(slots, stamp));
         applyBounds();
     }

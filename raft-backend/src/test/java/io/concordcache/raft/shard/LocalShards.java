@@ -45,8 +45,8 @@ import java.util.function.Consumer;
 /** Shards without replication or sockets, each with its own clock. A test runs the coordinator's rounds, and can stop shards. */
 public final class LocalShards implements AutoCloseable {
     /** The methods of a client that send no request. */
-    private static final Set<String> LOCAL_METHODS = Set.of(
-            "nowMillis", "lastStamp", "loadStamp", "operationTimeout", "metrics", "memory", "outage", "fatalError");
+    private static final Set<String> LOCAL_METHODS =
+            Set.of("nowMillis", "lastStamp", "loadStamp", "metrics", "memory", "outage", "fatalError");
 
     private final Map<String, Shard> shards = new ConcurrentHashMap<>();
     private final List<RoutingStore> clients = new ArrayList<>();
@@ -60,6 +60,7 @@ public final class LocalShards implements AutoCloseable {
         final AtomicInteger openReaders = new AtomicInteger();
         final LocalStore store = new LocalStore(() -> System.currentTimeMillis() + skewMillis.get());
         volatile boolean isDown;
+        volatile Duration operationTimeout = store.operationTimeout();
 
         /** Runs before each call of a client, with the name of the method. */
         volatile Consumer<String> beforeCall = method -> {};
@@ -71,6 +72,9 @@ public final class LocalShards implements AutoCloseable {
                 if (name.equals("close")) {
                     closed.set(true);
                     return null;
+                }
+                if (name.equals("operationTimeout")) {
+                    return operationTimeout;
                 }
                 if (LOCAL_METHODS.contains(name)) {
                     return invoke(store, method, arguments);

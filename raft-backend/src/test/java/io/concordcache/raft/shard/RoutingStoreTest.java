@@ -17,6 +17,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
@@ -28,6 +29,7 @@ import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -96,6 +98,27 @@ class RoutingStoreTest {
 
         assertThat(keys()).noneMatch(key -> cache.endLoad(key, racing));
         assertThat(keys()).allMatch(key -> cache.endLoad(key, cache.beginLoad(key)));
+    }
+
+    /** Otherwise a slow load or entry processor could not finish on a new shard until the whole rebalance has. */
+    @Test
+    void theArrivalOfOtherSlotsDoesNotDefeatALoad() {
+        cache.fill(1_000, 1_600, 10_000);
+        shards.admin().add("b", shards.start("b"));
+        Bytes key = keysOf("b").stream()
+                .min(Comparator.comparingInt(SlotSet::slotOf))
+                .orElseThrow();
+        List<Long> stamps = new ArrayList<>();
+        shards.beforeStep(step -> {
+            if (step instanceof ShardCommand.EndMove) {
+                stamps.add(cache.beginLoad(key));
+            }
+        });
+
+        assertThat(shards.rebalance()).isEmpty();
+
+        assertThat(stamps).as("moves").hasSizeGreaterThan(2);
+        assertThat(cache.endLoad(key, stamps.get(0))).isTrue();
     }
 
     @Test
@@ -348,6 +371,29 @@ class RoutingStoreTest {
 
         assertThat(write.join().get(0).held()).isTrue();
         assertThat(client.get(lost.get(1))).isNull();
+    }
+
+    @Test
+    void slotsWithoutAnOwnerFailImmediatelyAfterOneTimeout() {
+        shards.add("b");
+        Bytes lost = keysOf("b").get(0);
+        shards.start("b");
+        shards.shard("home").operationTimeout = Duration.ofMillis(300);
+        TestCache client = TestCache.open(shards.connect());
+        assertThatThrownBy(() -> client.get(lost)).hasMessageContaining("within 300 ms");
+
+        assertThat(client.store().submit(client.put(lost, Condition.ANY))).isCompletedExceptionally();
+        assertThatThrownBy(() -> client.get(lost))
+                .isInstanceOf(StoreUnavailableException.class)
+                .hasMessageContaining("concord shards list")
+                .hasMessageNotContaining("within");
+        assertThat(client.getAll(keysOf("home"))).containsOnlyNulls();
+
+        shards.rebalance();
+        shards.admin().repair();
+        shards.rebalance();
+        await().ignoreExceptionsInstanceOf(StoreUnavailableException.class)
+                .until(() -> client.put(lost).held());
     }
 
     @Test

@@ -66,6 +66,9 @@ final class SlotRouter {
     private volatile long changedNanos = System.nanoTime();
     private volatile boolean destroyed;
 
+    /** Claims that lacked a slot for a whole timeout. While they are current, calls on slots without an owner fail immediately. */
+    private volatile @Nullable List<Claim> incomplete;
+
     /** The directory must have seen the cache on the home shard. */
     SlotRouter(ShardDirectory directory, long cacheId, String name) {
         this.directory = directory;
@@ -116,6 +119,7 @@ final class SlotRouter {
             changedNanos = System.nanoTime();
             owners = new OwnerTable(now);
             claims = now;
+            incomplete = null;
         }
     }
 
@@ -193,16 +197,25 @@ final class SlotRouter {
                     throw named(shard, failure);
                 }
             }
-            if (elapsed >= timeout.toNanos()) {
-                throw new StoreUnavailableException("not applied within " + timeout.toMillis()
-                        + " ms: no shard serves a"
-                        + " hash slot of the cache '" + name + "', because it is moving or its shard lost data; see:"
-                        + " concord shards list");
-            }
             directory.refreshAllThrottled();
+            List<Claim> known = claims;
+            if (elapsed >= timeout.toNanos()) {
+                if (!hasOwner && changedNanos - began <= 0) {
+                    incomplete = known;
+                }
+                throw unserved("not applied within " + timeout.toMillis() + " ms");
+            }
+            if (!hasOwner && known.equals(incomplete)) {
+                throw unserved("not applied");
+            }
             long wait = pause;
             pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
             return wait;
+        }
+
+        private StoreUnavailableException unserved(String outcome) {
+            return new StoreUnavailableException(outcome + ": no shard serves a hash slot of the cache '" + name
+                    + "', because it is moving or its shard lost data; see: concord shards list");
         }
 
         /** As {@link #next}, and waits. */

@@ -95,10 +95,10 @@ final class SimulatedNetwork {
             return cluster.apply(
                     shard, new ShardCommand.Activate(activate.epoch(), activate.partitionId(), activate.move(), 0));
         } else if (breaks(BrokenRule.ACTIVATION_REFUSES_LOADS) && step instanceof ShardCommand.Activate) {
-            Map<Object, Object> floors = new TreeMap<>();
-            shard.tamper("guard", arguments -> floors.put(arguments[0], arguments[1]));
+            Map<Object, Object> written = new TreeMap<>();
+            shard.tamper("absentKey", arguments -> written.put(arguments[0], arguments[1]));
             Outcome outcome = cluster.apply(shard, step);
-            shard.tamper("guard", arguments -> arguments[1] = floors.getOrDefault(arguments[0], 0L));
+            shard.tamper("absentKey", arguments -> arguments[1] = written.getOrDefault(arguments[0], 1L));
             return outcome;
         }
         return cluster.apply(shard, message.command);
