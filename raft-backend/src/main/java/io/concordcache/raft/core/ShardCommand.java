@@ -28,11 +28,6 @@ public sealed interface ShardCommand {
         return 0;
     }
 
-    /** Returns whether other shards act on this step, so that it must survive a power loss with any durability on disk. */
-    default boolean needsFsync() {
-        return true;
-    }
-
     /** Replaces the topology, and makes an unclaimed group a home shard. Fails unless it is the next version. */
     record SetTopology(Topology topology) implements ShardCommand {
         @Override
@@ -194,11 +189,6 @@ public sealed interface ShardCommand {
         @Override
         public void needs(Needs needs) {
             needs.role(Role.WRITE, partitionId);
-        }
-
-        @Override
-        public boolean needsFsync() {
-            return false;
         }
 
         @Override

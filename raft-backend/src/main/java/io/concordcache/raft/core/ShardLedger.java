@@ -37,6 +37,13 @@ public final class ShardLedger {
         return !Partition.isPartitionId(cacheId) && hasPartitions() && partitions.containsKey(Partition.idOf(cacheId));
     }
 
+    /** Returns whether other shards act on a command, so that it must survive a power loss with durability {@code disk} too. */
+    public boolean needsFsync(Command command) {
+        return command instanceof Command.Sharding sharding
+                ? !(sharding.step() instanceof ShardCommand.ClearSlots)
+                : command instanceof Command.DestroyCache destroy && isPartitioned(destroy.cacheId());
+    }
+
     /** Returns a partition; null if there is none with this id. */
     public @Nullable Partition partition(long partitionId) {
         PartitionData data = partitions.get(partitionId);

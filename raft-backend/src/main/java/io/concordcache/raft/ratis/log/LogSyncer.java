@@ -35,6 +35,11 @@ final class LogSyncer {
         @Nullable
         LogFile beginSync();
 
+        /** Returns whether a write waits for the fsync that has begun, although writes in general do not. */
+        default boolean hasWaiters() {
+            return false;
+        }
+
         /** Called when all files written before {@link #beginSync} are fsynced. An exception fails the fsync. */
         void done() throws IOException;
 
@@ -47,7 +52,7 @@ final class LogSyncer {
     private final boolean movesOpenFiles;
     private final ScheduledThreadPoolExecutor thread;
     private final AtomicBoolean due = new AtomicBoolean();
-    private final AtomicBoolean awaitedOnce = new AtomicBoolean();
+    private final AtomicBoolean dueNow = new AtomicBoolean();
     private final Queue<LogFile> ended = new ConcurrentLinkedQueue<>();
     /** A failed fsync may have dropped its pages, so no later one proves that the log is durable. */
     private volatile @Nullable IOException failure;
@@ -74,7 +79,7 @@ final class LogSyncer {
 
     /** Schedules an immediate fsync after a write that waits for it, although writes in general do not. */
     void scheduleAwaitedSync() {
-        if (awaitedOnce.compareAndSet(false, true)) {
+        if (dueNow.compareAndSet(false, true)) {
             schedule(0);
         }
     }
@@ -104,8 +109,9 @@ final class LogSyncer {
 
     private void sync() {
         due.set(false); // later writes schedule another fsync
-        boolean hasWaiters = awaitedOnce.getAndSet(false) || isAwaited;
+        dueNow.set(false);
         LogFile file = target.beginSync();
+        boolean hasWaiters = isAwaited || target.hasWaiters();
         try {
             for (LogFile last = ended.poll(); last != null; last = ended.poll()) {
                 last.syncAndClose();
@@ -119,9 +125,9 @@ final class LogSyncer {
             }
             target.done();
         } catch (IOException | RuntimeException e) {
+            IOException cause = e instanceof IOException io ? io : new IOException(e);
+            failure = cause;
             if (hasWaiters) {
-                IOException cause = e instanceof IOException io ? io : new IOException(e);
-                failure = cause;
                 target.failed(cause);
             } else if (FAILED.tryAcquire()) {
                 LOG.warn(

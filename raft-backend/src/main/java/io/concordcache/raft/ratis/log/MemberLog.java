@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.apache.ratis.metrics.Timekeeper;
@@ -106,7 +107,7 @@ public final class MemberLog implements RaftLog {
     private volatile long covered = NONE;
 
     /** Entries up to this index count as written only after their fsync; see {@link #requireSync}. */
-    private volatile long mustSync = NONE;
+    private final AtomicLong mustSync = new AtomicLong(NONE);
 
     private volatile boolean opened;
     private volatile boolean closed;
@@ -412,11 +413,11 @@ public final class MemberLog implements RaftLog {
 
     /**
      * Makes the entry with this index wait for its fsync, as with durability {@code fsync}, and the later ones for it. Call
-     * before it is appended, on the appending thread. Does nothing for a log without files.
+     * before it is appended. Does nothing for a log without files.
      */
     public void requireSync(long index) {
         if (syncer != null && !isForced) {
-            mustSync = Math.max(mustSync, index);
+            mustSync.accumulateAndGet(index, Math::max);
         }
     }
 
@@ -523,7 +524,7 @@ public final class MemberLog implements RaftLog {
         }
         timed.stop();
         metrics.onRaftLogAppendEntry();
-        if (syncer != null && entry.getIndex() <= mustSync) {
+        if (syncer != null && entry.getIndex() <= mustSync.get()) {
             syncer.scheduleAwaitedSync();
         } else if (syncer != null) {
             syncer.scheduleSync();
@@ -538,7 +539,7 @@ public final class MemberLog implements RaftLog {
         commits.added(entry);
         to.added(entry.getTerm(), size);
         last = TermIndex.valueOf(entry);
-        if (!isForced && entry.getIndex() > mustSync && flushed >= entry.getIndex() - 1) {
+        if (!isForced && entry.getIndex() > mustSync.get() && flushed >= entry.getIndex() - 1) {
             flushed = entry.getIndex();
         }
     }
@@ -682,6 +683,11 @@ public final class MemberLog implements RaftLog {
             }
         }
 
+        @Override
+        public boolean hasWaiters() {
+            return flushed < covered;
+        }
+
         private void syncNames(Path in) throws IOException {
             writing.lock();
             try {
@@ -709,7 +715,7 @@ public final class MemberLog implements RaftLog {
                 if (!isForced && flushed >= written) {
                     return;
                 }
-                flushed = Math.max(flushed, isForced || covered < mustSync ? covered : written);
+                flushed = Math.max(flushed, isForced || covered < mustSync.get() ? covered : written);
                 for (Waiter next = waiters.peek(); next != null && next.index <= flushed; next = waiters.peek()) {
                     served.add(waiters.remove());
                 }

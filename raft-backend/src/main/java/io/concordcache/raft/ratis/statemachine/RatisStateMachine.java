@@ -477,9 +477,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         watch.appending(index, entry);
         ServerComponents now = components;
         for (Command command : entry.commands()) {
-            if (now != null
-                    && command instanceof Command.Sharding sharding
-                    && sharding.step().needsFsync()) {
+            if (now != null && state().shards().needsFsync(command)) {
                 now.log().requireSync(index);
             }
         }

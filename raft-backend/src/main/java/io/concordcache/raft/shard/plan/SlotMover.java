@@ -78,8 +78,12 @@ final class SlotMover {
                 throw new StepFailedException("shard '" + source.name() + "' cancelled a move", null);
             }
             List<SlotChunk.KeyedEntry> entries = chunk.entries();
-            // Also the last, empty chunk: its fsync covers a large one, which enters the log in parts.
             require(target, new ShardCommand.Import(epoch, partitionId, source.id(), slots, index, chunk));
+            // A large chunk enters the log in parts, which wait for no fsync, so the last one must be empty.
+            if (entries.isEmpty() && !chunk.locks().isEmpty()) {
+                SlotChunk empty = new SlotChunk(List.of(), List.of());
+                require(target, new ShardCommand.Import(epoch, partitionId, source.id(), slots, index + 1, empty));
+            }
             last = entries.isEmpty() ? null : entries.get(entries.size() - 1).key();
         }
     }

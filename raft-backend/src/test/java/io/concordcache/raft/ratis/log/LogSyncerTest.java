@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,46 @@ class LogSyncerTest {
         }
         await().atMost(TIMEOUT).until(forcing::isTerminated);
         return outcomes;
+    }
+
+    /** A failed fsync may have dropped its pages, so a later one that succeeds proves nothing. */
+    @Test
+    void aFailureThatNoWriteWaitedForFailsTheNextWaiter() {
+        List<String> outcomes = new CopyOnWriteArrayList<>();
+        LogSyncer.Target target = new LogSyncer.Target() {
+            @Override
+            public LogFile beginSync() {
+                return null;
+            }
+
+            @Override
+            public boolean hasWaiters() {
+                return !outcomes.isEmpty();
+            }
+
+            @Override
+            public void done() throws IOException {
+                if (outcomes.isEmpty()) {
+                    outcomes.add("unnoticed");
+                    throw new IOException("injected");
+                }
+                outcomes.add("durable");
+            }
+
+            @Override
+            public void failed(IOException cause) {
+                outcomes.add("failed");
+            }
+        };
+        LogSyncer syncer = new LogSyncer(target, false);
+        try {
+            syncer.scheduleSync();
+            await().atMost(TIMEOUT).until(() -> !outcomes.isEmpty());
+            syncer.scheduleAwaitedSync();
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(outcomes).containsExactly("unnoticed", "failed"));
+        } finally {
+            syncer.close();
+        }
     }
 
     @ParameterizedTest

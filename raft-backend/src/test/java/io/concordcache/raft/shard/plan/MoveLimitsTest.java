@@ -16,13 +16,24 @@ class MoveLimitsTest {
     @Test
     void fastMovesGrowToFourMegabytes() {
         assertThat(MoveLimits.INITIAL.after(50, true).maxBytes()).isEqualTo(320 << 10);
-        assertThat(afterMany(MoveLimits.INITIAL, 50, true)).isEqualTo(new MoveLimits(4 << 20, 2_000));
+        assertThat(afterMany(MoveLimits.INITIAL, 50, true)).isEqualTo(new MoveLimits(4 << 20, 2_000, 50));
     }
 
     @Test
     void slowMovesShrinkTo64Kilobytes() {
-        assertThat(MoveLimits.INITIAL.after(300, true).maxBytes()).isEqualTo(128 << 10);
-        assertThat(afterMany(MoveLimits.INITIAL, 300, true)).isEqualTo(new MoveLimits(64 << 10, 2_000));
+        MoveLimits fast = new MoveLimits(256 << 10, 2_000, 50);
+        assertThat(fast.after(300, true).maxBytes()).isEqualTo(128 << 10);
+        assertThat(afterMany(fast, 300, true)).isEqualTo(new MoveLimits(64 << 10, 2_000, 50));
+        assertThat(afterMany(MoveLimits.INITIAL, 700, true).maxBytes()).isEqualTo(64 << 10);
+    }
+
+    @Test
+    void movesGrowAlthoughTheirFsyncsAloneExceedTheTarget() {
+        MoveLimits limits = MoveLimits.INITIAL;
+        for (int i = 0; i < 30; i++) {
+            limits = limits.after(250 + (limits.maxBytes() >> 20) * 50, true);
+        }
+        assertThat(limits.maxBytes()).isEqualTo(4 << 20);
     }
 
     @Test
