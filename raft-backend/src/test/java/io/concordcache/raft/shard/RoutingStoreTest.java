@@ -374,26 +374,24 @@ class RoutingStoreTest {
     }
 
     @Test
-    void slotsWithoutAnOwnerFailImmediatelyAfterOneTimeout() {
+    void slotsWithoutAnOwnerFailFastAfterOneTimeout() {
         shards.add("b");
         Bytes lost = keysOf("b").get(0);
         shards.start("b");
-        shards.shard("home").operationTimeout = Duration.ofMillis(300);
+        shards.shard("home").operationTimeout = Duration.ofSeconds(1);
         TestCache client = TestCache.open(shards.connect());
-        assertThatThrownBy(() -> client.get(lost)).hasMessageContaining("within 300 ms");
+        assertThatThrownBy(() -> client.get(lost)).hasMessageContaining("within 1000 ms");
 
-        assertThat(client.store().submit(client.put(lost, Condition.ANY))).isCompletedExceptionally();
-        assertThatThrownBy(() -> client.get(lost))
-                .isInstanceOf(StoreUnavailableException.class)
-                .hasMessageContaining("concord shards list")
-                .hasMessageNotContaining("within");
+        assertThat(List.<ThrowingCallable>of(() -> client.get(lost), () -> client.put(lost)))
+                .allSatisfy(call -> assertThatThrownBy(call)
+                        .isInstanceOf(StoreUnavailableException.class)
+                        .hasMessageStartingWith("not applied: no shard serves"));
         assertThat(client.getAll(keysOf("home"))).containsOnlyNulls();
 
         shards.rebalance();
         shards.admin().repair();
         shards.rebalance();
-        await().ignoreExceptionsInstanceOf(StoreUnavailableException.class)
-                .until(() -> client.put(lost).held());
+        assertThat(client.put(lost).held()).isTrue();
     }
 
     @Test

@@ -5,21 +5,26 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a partitioned cache through one near cache per shard, each under that shard's lease. Thread-safe. */
 final class RoutedReader implements EntryReader {
-    private record ShardReader(ShardConnection shard, EntryReader reader) {}
+    /** The readers that have been used under one owner table, by its indexes, so that a hit needs no search. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Routes(
+            SlotRouter.OwnerTable owners, @Nullable EntryReader[] readers) {}
 
     private final SlotRouter router;
     private final RoutedReads reads;
     private final @Nullable NearBounds near;
-    private volatile ShardReader[] readers = new ShardReader[0];
-    private volatile List<ShardConnection> dividedAmong = List.of();
+    private volatile @Nullable Routes routes;
 
     // Guarded by this.
+    private final Map<ShardConnection, EntryReader> readers = new HashMap<>();
+    private List<ShardConnection> dividedAmong = List.of();
     private long earlierHits;
     private boolean closed;
 
@@ -29,81 +34,86 @@ final class RoutedReader implements EntryReader {
         this.near = near;
     }
 
-    private EntryReader of(ShardConnection shard) {
-        if (dividedAmong.equals(router.directory().connections())) { // usually the same instance
-            for (ShardReader each : readers) {
-                if (each.shard == shard) {
-                    return each.reader;
-                }
-            }
+    /** Returns the reader of a key's presumed owner; null if none is known. */
+    private @Nullable EntryReader ofOwner(Bytes key) {
+        SlotRouter.OwnerTable owners = router.owners();
+        int index = owners.indexOf(key);
+        Routes known = routes;
+        EntryReader reader = known != null && known.owners == owners ? known.readers[index] : null;
+        if (reader != null) {
+            return reader;
         }
-        return open(shard);
+        ShardConnection owner = owners.shardAt(index);
+        return owner == null ? null : route(owners, index, owner);
+    }
+
+    private synchronized EntryReader route(SlotRouter.OwnerTable owners, int index, ShardConnection owner) {
+        EntryReader reader = open(owner);
+        Routes known = routes;
+        @Nullable
+        EntryReader[] more =
+                known != null && known.owners == owners ? known.readers.clone() : new EntryReader[owners.size()];
+        more[index] = reader;
+        routes = new Routes(owners, more);
+        return reader;
     }
 
     /** Divides the near cache's bound among the shards, and starts again when they have changed. */
-    private synchronized EntryReader open(ShardConnection shard) {
-        if (closed) {
-            return shard.store().reader(router.partitionId(), null);
-        }
+    private EntryReader open(ShardConnection shard) {
         List<ShardConnection> all = router.directory().connections();
         if (!all.equals(dividedAmong)) {
             closeReaders();
             dividedAmong = all;
         }
-        if (!all.contains(shard)) {
+        if (closed || !all.contains(shard)) {
             return shard.store().reader(router.partitionId(), null);
-        }
-        for (ShardReader each : readers) {
-            if (each.shard == shard) {
-                return each.reader;
-            }
         }
         NearBounds share =
                 near == null ? null : new NearBounds(Math.max(1, near.maxEntries() / all.size()), near.maxStaleness());
-        ShardReader[] more = Arrays.copyOf(readers, readers.length + 1);
-        more[more.length - 1] = new ShardReader(shard, shard.store().reader(router.partitionId(), share));
-        readers = more;
-        return more[more.length - 1].reader;
+        return readers.computeIfAbsent(shard, first -> shard.store().reader(router.partitionId(), share));
     }
 
     private void closeReaders() {
-        for (ShardReader each : readers) {
-            earlierHits += each.reader.copyHits();
-            each.reader.close();
+        routes = null;
+        for (EntryReader each : readers.values()) {
+            earlierHits += each.copyHits();
+            each.close();
         }
-        readers = new ShardReader[0];
+        readers.clear();
     }
 
     @Override
     public @Nullable Entry get(Bytes key, ReadLevel level) {
-        return reads.get(key, shard -> of(shard).get(key, level));
+        return reads.get(key, shard -> {
+            EntryReader reader = ofOwner(key);
+            // The hints may have changed since they named this shard, which then refuses the read.
+            return (reader != null ? reader : shard.store().reader(router.partitionId(), null)).get(key, level);
+        });
     }
 
     @Override
     public long revision(Bytes key) {
-        ShardConnection owner = router.ownerOf(key);
-        return owner == null ? NO_REVISION : of(owner).revision(key);
+        EntryReader reader = ofOwner(key);
+        return reader == null ? NO_REVISION : reader.revision(key);
     }
 
     /** A client's revision is the entry's version, which is the same on every shard. */
     @Override
     public boolean isAt(Bytes key, long revision, long expiresAtMillis, ReadLevel level) {
-        ShardConnection owner = router.ownerOf(key);
-        return owner != null && of(owner).isAt(key, revision, expiresAtMillis, level);
+        EntryReader reader = ofOwner(key);
+        return reader != null && reader.isAt(key, revision, expiresAtMillis, level);
     }
 
     @Override
     public @Nullable Entry copy(Bytes key, ReadLevel level) {
-        ShardConnection owner = router.ownerOf(key);
-        return owner == null ? null : of(owner).copy(key, level);
+        EntryReader reader = ofOwner(key);
+        return reader == null ? null : reader.copy(key, level);
     }
 
     @Override
     public synchronized long copyHits() {
         return earlierHits
-                + Arrays.stream(readers)
-                        .mapToLong(each -> each.reader.copyHits())
-                        .sum();
+                + readers.values().stream().mapToLong(EntryReader::copyHits).sum();
     }
 
     @Override

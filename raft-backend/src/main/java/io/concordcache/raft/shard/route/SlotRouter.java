@@ -33,15 +33,18 @@ final class SlotRouter {
     /** Hints that have not changed for this long have been confirmed by the periodic refresh, so no move explains a missing owner. */
     private static final long CONFIRMED_NANOS = 2 * ShardDirectory.REFRESH_INTERVAL.toNanos() + MOVE_GRACE_NANOS;
 
+    /** How long a call that fails fast waits for the refresh that it has started, in case the slots were repaired meanwhile. */
+    private static final long REFRESH_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private record Claim(ShardConnection shard, SlotSet slots, long gained) {}
 
-    /** The owner of each slot, as a small index, so that the table stays in the CPU's cache. */
-    private static final class OwnerTable {
+    /** The owner of each slot, as a small index, so that the table stays in the CPU's cache. Immutable. */
+    static final class OwnerTable {
         private final @Nullable ShardConnection[] shards;
         private final char[] indexes = new char[SlotSet.SLOTS];
 
         /** A later claim overrides an earlier one. */
-        OwnerTable(List<Claim> claims) {
+        private OwnerTable(List<Claim> claims) {
             shards = new ShardConnection[claims.size() + 1];
             for (int i = 1; i < shards.length; i++) {
                 shards[i] = claims.get(i - 1).shard;
@@ -51,9 +54,19 @@ final class SlotRouter {
             }
         }
 
+        /** Returns the exclusive upper bound of the indexes. */
+        int size() {
+            return shards.length;
+        }
+
+        int indexOf(Bytes key) {
+            return indexes[SlotSet.slotOf(key)];
+        }
+
+        /** Returns null for the index of the keys without a known owner. */
         @Nullable
-        ShardConnection ownerOf(int slot) {
-            return shards[indexes[slot]];
+        ShardConnection shardAt(int index) {
+            return shards[index];
         }
     }
 
@@ -66,7 +79,7 @@ final class SlotRouter {
     private volatile long changedNanos = System.nanoTime();
     private volatile boolean destroyed;
 
-    /** Claims that lacked a slot for a whole timeout. While they are current, calls on slots without an owner fail immediately. */
+    /** Claims that lacked a slot for a whole timeout. While they are current, calls on slots without an owner fail fast. */
     private volatile @Nullable List<Claim> incomplete;
 
     /** The directory must have seen the cache on the home shard. */
@@ -126,7 +139,13 @@ final class SlotRouter {
     /** Returns the presumed owner of a key; null if none is known. */
     @Nullable
     ShardConnection ownerOf(Bytes key) {
-        return owners.ownerOf(SlotSet.slotOf(key));
+        OwnerTable table = owners;
+        return table.shardAt(table.indexOf(key));
+    }
+
+    /** Returns the current hints; another instance after each change. */
+    OwnerTable owners() {
+        return owners;
     }
 
     /** Splits slots by their presumed owners; those without one are left out. */
@@ -205,7 +224,7 @@ final class SlotRouter {
                 }
                 throw unserved("not applied within " + timeout.toMillis() + " ms");
             }
-            if (!hasOwner && known.equals(incomplete)) {
+            if (!hasOwner && elapsed >= REFRESH_GRACE_NANOS && known.equals(incomplete)) {
                 throw unserved("not applied");
             }
             long wait = pause;
