@@ -50,6 +50,7 @@ final class CacheRestorer extends BackupVisitor {
     private final Existing existing;
     private final LongConsumer progress;
     private final long nowMillis;
+    private final boolean isEmbedded;
 
     /** Keyed by the cache id in the backup, like the next two maps. */
     private final Map<Long, List<CacheDefinition>> amendments = new HashMap<>();
@@ -71,14 +72,21 @@ final class CacheRestorer extends BackupVisitor {
         this.existing = existing;
         this.progress = progress;
         this.nowMillis = store.nowMillis();
-        for (CacheInfo info : definitions) {
+        this.isEmbedded = store.metrics().member() != null;
+        List<CacheInfo> restorable = definitions.stream().map(this::restorable).toList();
+        for (CacheInfo info : restorable) {
             if (Amendment.of(info.definition()) != null) {
                 amendments
                         .computeIfAbsent(Amendment.cacheId(info.definition()), id -> new ArrayList<>())
                         .add(info.definition());
             }
         }
-        Amendment.inForce(definitions).forEach(info -> inForce.put(info.id(), info.definition()));
+        Amendment.inForce(restorable).forEach(info -> inForce.put(info.id(), info.definition()));
+    }
+
+    /** An embedded node cannot use a partitioned cache, so it gets an ordinary one, as it does from the setting. */
+    private CacheInfo restorable(CacheInfo saved) {
+        return isEmbedded ? new CacheInfo(saved.id(), saved.definition().withPartitioned(false)) : saved;
     }
 
     /** Hibernate regions are not restored: the database has changed since the backup. */
@@ -107,7 +115,7 @@ final class CacheRestorer extends BackupVisitor {
             leftOut.add(name);
             return;
         }
-        long id = emptyCache(info);
+        long id = emptyCache(restorable(info));
         idsInStore.put(info.id(), id);
         namesInStore.put(id, name);
         if (inForce.getOrDefault(info.id(), info.definition()).isBounded()) {

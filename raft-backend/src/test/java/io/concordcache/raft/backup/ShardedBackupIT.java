@@ -6,11 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.shard.ShardedCluster;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.CacheStore;
@@ -113,6 +116,26 @@ class ShardedBackupIT {
             assertThat(Backup.replace(store, file, entries -> {}).entries()).isEqualTo(6_000);
             assertThat(store.cache("orders").id()).isNotEqualTo(ordinary);
             assertRestored(store);
+        }
+    }
+
+    @Test
+    void anEmbeddedNodeRestoresAPartitionedCacheAsAnOrdinaryOne() throws IOException {
+        Path file = directory.resolve("backup");
+        try (ShardedCluster cluster = ShardedCluster.start()) {
+            RoutingStore store = cluster.connect();
+            fill(store);
+            var unused = Backup.take(store, file, bytes -> {});
+        }
+        try (MemberStore embedded = MemberStore.start(MemberSettings.memory())) {
+            assertThat(Backup.restore(embedded, file, entries -> {}).entries()).isEqualTo(6_000);
+            CacheInfo orders = embedded.cache("orders");
+            assertThat(orders.definition().isPartitioned()).isFalse();
+
+            assertThat(Backup.replace(embedded, file, entries -> {}).entries()).isEqualTo(6_000);
+            assertThat(embedded.cache("orders")).isEqualTo(orders);
+            assertThat(embedded.getAll(orders.id(), KEYS, ReadLevel.LINEARIZABLE))
+                    .doesNotContainNull();
         }
     }
 
