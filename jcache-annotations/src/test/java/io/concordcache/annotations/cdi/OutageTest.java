@@ -2,12 +2,15 @@ package io.concordcache.annotations.cdi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.annotations.AnnotationSettings;
 import io.concordcache.annotations.ComputeOnce;
 import io.concordcache.annotations.MethodKey;
 import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.shard.ShardedCluster;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -34,6 +37,7 @@ import javax.cache.annotation.CacheResult;
 import javax.cache.annotation.CacheValue;
 import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -201,6 +205,48 @@ class OutageTest {
                 assertThat(manager.getCache("prices").get(MethodKey.of("kept"))).isEqualTo(1);
                 assertThat(List.of(prices.plain("removed"), prices.plain("replaced"), prices.total("all")))
                         .containsOnly(2);
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aShardThatIsDownAffectsOnlyItsKeys() throws IOException {
+        List<String> items = IntStream.range(0, 30).mapToObj(i -> "item" + i).toList();
+        try (ShardedCluster cluster = ShardedCluster.start("b");
+                provider) {
+            String home = cluster.group("home").members().get(0).address();
+            CacheManager manager = provider.getCacheManager(
+                    URI.create("concord://" + home + "?operation-timeout=2s&caches.default.partitioned=true"), null);
+            CacheStore store = manager.unwrap(StoreHolder.class).store();
+            Stream.of("prices", "totals").forEach(name -> manager.createCache(name, new MutableConfiguration<>()));
+            cluster.awaitBalanced();
+            Managers.use(manager);
+            try (SeContainer container = Container.WELD.start(Prices.class, Managers.class)) {
+                Prices prices = container.select(Prices.class).get();
+                ROW.set(1);
+                items.forEach(prices::plain);
+                LocalCluster b = cluster.group("b");
+                b.stop("b1");
+                await().atMost(Duration.ofSeconds(30)).until(store::isDegraded);
+                ROW.set(2);
+
+                List<String> down =
+                        items.stream().filter(item -> prices.plain(item) == 2).toList();
+                assertThat(down).hasSizeBetween(1, items.size() - 1);
+                for (String item : items) {
+                    if (down.contains(item)) {
+                        assertThat(prices.once(item)).isEqualTo(2);
+                        assertThatThrownBy(() -> prices.remove(item)).isInstanceOf(CacheUnavailableException.class);
+                    } else {
+                        assertThat(prices.once(item)).isOne();
+                        prices.put(item, 2);
+                    }
+                }
+
+                b.startMember(b.members().get(0));
+                await().atMost(Duration.ofSeconds(30)).until(() -> !store.isDegraded());
+                assertThat(items).allMatch(item -> prices.plain(item) == 2);
             }
         }
     }
