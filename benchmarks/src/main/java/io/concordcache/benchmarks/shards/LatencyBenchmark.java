@@ -38,6 +38,7 @@ final class LatencyBenchmark {
         figures.addAll(compare("near-cache hit, four shards", four, seconds, LatencyBenchmark::timeHits, HIT_BATCH));
         figures.addAll(compare("put, one shard", one, seconds, LatencyBenchmark::timePut, 1));
         figures.addAll(compare("put, four shards", four, seconds, LatencyBenchmark::timePut, 1));
+        figures.addAll(compare("put, four shards, one at a time", four, seconds, LatencyBenchmark::timeRepeatedPut, 1));
         return figures;
     }
 
@@ -80,7 +81,15 @@ final class LatencyBenchmark {
 
     /** Writes a key that is not in the near cache. */
     private static long timePut(Cache<String, String> cache) {
-        int number = KEYS + ThreadLocalRandom.current().nextInt(KEYS);
+        return timePut(cache, KEYS + ThreadLocalRandom.current().nextInt(KEYS));
+    }
+
+    /** Stays with one key for a slice, so that puts are routed, but consecutive ones reach the same server. */
+    private static long timeRepeatedPut(Cache<String, String> cache) {
+        return timePut(cache, KEYS + Math.floorMod(System.nanoTime() / SLICE_NANOS, KEYS));
+    }
+
+    private static long timePut(Cache<String, String> cache, int number) {
         String key = Workload.key(number);
         long began = System.nanoTime();
         cache.put(key, Workload.value(number));
