@@ -3,6 +3,7 @@ package io.concordcache.admin;
 import com.google.gson.JsonObject;
 import io.concordcache.admin.write.CacheUpdater;
 import io.concordcache.raft.config.CacheResolver;
+import io.concordcache.raft.config.PartitioningResolver;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
@@ -146,9 +147,9 @@ final class CacheRoutes {
                 ttl == null ? null : CacheText.duration(ttl));
         request.note(given.name());
         request.caller().require(needs -> needs.role(Role.ADMIN, given.name()));
-        CacheDefinition configured = store.serverDefinition(given.name());
-        CacheDefinition definition = CacheResolver.merge(given, configured)
-                .withPartitioned(partitioned == null ? configured.isPartitioned() : partitioned);
+        CacheDefinition merged = CacheResolver.merge(given, store.serverDefinition(given.name()));
+        CacheDefinition definition =
+                partitioned == null ? merged : PartitioningResolver.setByCommand(merged, partitioned);
         Outcome created = store.execute(new Command.CreateCache(definition));
         if (!created.held()) {
             throw ProblemException.of(409, "cache-exists", "cache '" + definition.name() + "' already exists");

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +58,7 @@ final class ShardOverview {
     /** Returns a figure of a partitioned cache, summed over the shards; null unless all have responded. */
     @Nullable
     Long total(long cacheId, ToLongFunction<ShardState.PartitionState> figure) {
-        if (!isComplete()) {
+        if (!view.isComplete()) {
             return null;
         }
         return view.states().values().stream()
@@ -69,15 +68,9 @@ final class ShardOverview {
                 .sum();
     }
 
-    private boolean isComplete() {
-        return view.reachable().size() == view.topology().shards().size();
-    }
-
     Map<String, @Nullable Object> toJson() {
-        String problem = Objects.requireNonNull(view.states().get(Topology.HOME))
-                .identity()
-                .problem();
-        Long slotsToMove = isComplete() ? slotsToMove() : null;
+        String problem = view.problem();
+        Long slotsToMove = view.isComplete() ? view.missingSlots() : null;
         return Json.object(
                 "shards",
                 view.topology().shards().stream().map(this::toJson).toList(),
@@ -135,18 +128,6 @@ final class ShardOverview {
 
     private long slotsOfAllCaches(SlotSet slots) {
         return (long) slots.size() * view.caches().size();
-    }
-
-    /** Counts the slots that their final owner does not own yet. */
-    private long slotsToMove() {
-        long missing = 0;
-        for (ShardState.PartitionState cache : view.caches()) {
-            for (Topology.Shard shard : view.topology().shards()) {
-                SlotSet owned = view.owned(shard.id(), cache.info().id());
-                missing += view.placement().shareOf(shard.id()).minus(owned).size();
-            }
-        }
-        return missing;
     }
 
     /** Returns the part of the joining or leaving shards' slots that has moved; null if there are none. */

@@ -3,6 +3,7 @@ package io.concordcache.server;
 import io.concordcache.admin.CacheText;
 import io.concordcache.admin.write.CacheUpdater;
 import io.concordcache.raft.config.CacheResolver;
+import io.concordcache.raft.config.PartitioningResolver;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
@@ -151,7 +152,7 @@ final class CacheCommands {
             CacheDefinition given = CacheText.definition(name, maxEntries, maxBytes, timeToLive);
             CacheDefinition merged = CacheResolver.merge(given, store.serverDefinition(name));
             Outcome created = store.execute(new io.concordcache.raft.core.Command.CreateCache(
-                    partitioned ? merged.withPartitioned(true) : merged));
+                    partitioned ? PartitioningResolver.setByCommand(merged, true) : merged));
             if (!created.held()) {
                 throw new IllegalArgumentException("cache '" + name + "' already exists");
             }

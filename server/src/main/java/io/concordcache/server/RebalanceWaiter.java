@@ -1,7 +1,5 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.shard.ShardAdmin;
 import io.concordcache.raft.shard.plan.ClusterView;
 import io.concordcache.raft.store.StoreUnavailableException;
@@ -45,11 +43,11 @@ final class RebalanceWaiter {
                 ClusterView view = poll();
                 if (view != null) {
                     track(view);
-                    progress.stepTo(movedSlots, movedSlots + missingSlots(view));
+                    progress.stepTo(movedSlots, movedSlots + view.missingSlots());
                     if (goal.test(view)) {
                         return view;
                     }
-                    report(ShardTable.coordinatorProblem(view));
+                    report(view.problem());
                 }
                 if (System.nanoTime() - progressedNanos > stallTimeout.toNanos()
                         || Thread.currentThread().isInterrupted()) {
@@ -82,26 +80,12 @@ final class RebalanceWaiter {
         if (before != null
                 && (hasNewTopology
                         || before.states().keySet().equals(view.states().keySet()))) {
-            long moved = missingSlots(before) - missingSlots(view);
+            long moved = before.missingSlots() - view.missingSlots();
             if (moved > 0) {
                 movedSlots += moved;
                 progressedNanos = System.nanoTime();
             }
         }
-    }
-
-    /** Returns the slots that the responding shards have yet to receive, summed over the caches. */
-    private static long missingSlots(ClusterView view) {
-        long missing = 0;
-        for (ShardState.PartitionState cache : view.caches()) {
-            for (Topology.Shard shard : view.reachable()) {
-                missing += view.placement()
-                        .shareOf(shard.id())
-                        .minus(view.owned(shard.id(), cache.info().id()))
-                        .size();
-            }
-        }
-        return missing;
     }
 
     private void report(String now) {

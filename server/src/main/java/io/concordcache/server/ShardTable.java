@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -22,18 +21,6 @@ final class ShardTable {
     ShardTable(RoutingStore store, ClusterView view) {
         this.store = store;
         this.view = view;
-    }
-
-    /** Returns why the coordinator cannot make progress; empty if it can, or if it is done and has yet to clear the problem. */
-    static String coordinatorProblem(ClusterView view) {
-        boolean isDone = view.topology().isSettled()
-                && view.isBalanced()
-                && view.reachable().equals(view.topology().shards());
-        return isDone
-                ? ""
-                : Objects.requireNonNull(view.states().get(Topology.HOME))
-                        .identity()
-                        .problem();
     }
 
     void print(RecordPrinter output) {
@@ -50,7 +37,7 @@ final class ShardTable {
                     "share", state == null ? null : share(state, output),
                     "problem", state == null ? failure(shard) : null));
         }
-        String problem = coordinatorProblem(view);
+        String problem = view.problem();
         output.printRecords(
                 rows,
                 "no shards",
@@ -89,7 +76,7 @@ final class ShardTable {
         long total = view.states().values().stream()
                 .mapToLong(each -> sum(each, ShardState.PartitionState::bytes))
                 .sum();
-        if (total == 0 || view.reachable().size() < view.topology().shards().size()) {
+        if (total == 0 || !view.isComplete()) {
             return null;
         }
         double percent = Math.round(1000.0 * sum(state, ShardState.PartitionState::bytes) / total) / 10.0;

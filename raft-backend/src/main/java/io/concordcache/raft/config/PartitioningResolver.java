@@ -60,6 +60,11 @@ public final class PartitioningResolver {
         return source(other).compareTo(source(base)) > 0 ? with(base, other.isPartitioned(), origin(other)) : base;
     }
 
+    /** Returns the definition with the value of a command, which overrides the settings. */
+    public static CacheDefinition setByCommand(CacheDefinition definition, boolean partitioned) {
+        return with(definition, partitioned, null);
+    }
+
     /** Returns whether some source specifies the value. */
     static boolean isSpecified(CacheDefinition wanted) {
         return source(wanted) != Source.DEFAULT;

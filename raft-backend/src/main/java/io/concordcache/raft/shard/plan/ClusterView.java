@@ -34,6 +34,32 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
                 .toList();
     }
 
+    /** Returns whether all shards responded. */
+    public boolean isComplete() {
+        return reachable().size() == topology.shards().size();
+    }
+
+    /** Returns why the coordinator cannot make progress; empty if it can, or if it is done and has yet to clear the problem. */
+    public String problem() {
+        return topology.isSettled() && isBalanced() && isComplete()
+                ? ""
+                : Objects.requireNonNull(states.get(Topology.HOME)).identity().problem();
+    }
+
+    /** Returns the number of slots that the responding shards have yet to receive, summed over the caches. */
+    public long missingSlots() {
+        long missing = 0;
+        for (ShardState.PartitionState cache : caches()) {
+            for (Topology.Shard shard : reachable()) {
+                missing += placement
+                        .shareOf(shard.id())
+                        .minus(owned(shard.id(), cache.info().id()))
+                        .size();
+            }
+        }
+        return missing;
+    }
+
     /** Returns a shard's partition; null if the shard has none or did not respond. */
     public @Nullable Partition partition(long shardId, long partitionId) {
         ShardState state = states.get(shardId);
