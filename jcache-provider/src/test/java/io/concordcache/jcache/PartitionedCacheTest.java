@@ -296,6 +296,26 @@ class PartitionedCacheTest {
     }
 
     @Test
+    void aShardThatStopsDuringAnIterationFailsItWithACacheException() {
+        open(types());
+        here.putAll(ENTRIES);
+        var entries = here.iterator(); // has listed one shard
+        List<String> stopped = List.of("b", "c");
+        stopped.forEach(shard -> cluster.group(shard).stop(member(shard).id()));
+        try {
+            assertThatThrownBy(() -> entries.forEachRemaining(entry -> {}))
+                    .isInstanceOf(CacheUnavailableException.class);
+        } finally {
+            stopped.forEach(shard -> cluster.group(shard).startMember(member(shard)));
+        }
+        for (ConcordCache<String, Integer> cache : List.of(here, there)) {
+            await().atMost(Duration.ofSeconds(20))
+                    .ignoreExceptionsInstanceOf(CacheUnavailableException.class)
+                    .until(() -> cache.getAll(KEYS).equals(ENTRIES));
+        }
+    }
+
+    @Test
     void aShardThatIsDownHoldsBackOnlyItsOwnInvalidations() {
         open(types());
         ConcordCache<String, Integer> cleared = here;

@@ -308,7 +308,18 @@ public final class CacheClient {
 
     /** Returns the keys, one encoding each; see {@link LegacyKeyResolver}. */
     public Iterator<Bytes> keys() {
-        Iterator<Bytes> all = call(() -> store.keys(cacheId, level));
+        Iterator<Bytes> stored = call(() -> store.keys(cacheId, level));
+        Iterator<Bytes> all = new Iterator<>() { // the store may read more at any step
+                    @Override
+                    public boolean hasNext() {
+                        return call(stored::hasNext);
+                    }
+
+                    @Override
+                    public Bytes next() {
+                        return call(stored::next);
+                    }
+                };
         LegacyKeyResolver known = names;
         return known == null ? all : known.distinct(all);
     }
