@@ -106,6 +106,7 @@ class ShardFaultsIT {
                         () -> direct.execute(new Command.Clear(cache.id())));
                 assertThat(calls).allSatisfy(call -> assertRejected(call, Reason.PARTITIONED, "'big' is partitioned"));
             }
+            assertRejected(() -> plain.subscribe(cache.id(), change -> {}), Reason.PARTITIONED, "'big' is partitioned");
         }
         try (RoutingStore misdirected = ShardClients.connect(ClientSettings.of(
                 MemberSettings.DEFAULT_CLUSTER_NAME, cluster.group("b").members()))) {

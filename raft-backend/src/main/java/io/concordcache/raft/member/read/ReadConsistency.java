@@ -247,10 +247,15 @@ public final class ReadConsistency {
         if (!replica.state().exists(cacheId)) {
             awaitReady(ReadLevel.LINEARIZABLE);
         }
-        CacheState state = replica.state();
-        if (!state.exists(cacheId)) {
+        if (!replica.state().exists(cacheId)) {
             throw RequestRejectedException.noSuchCache(cacheId);
         }
+        checkNotPartitioned(cacheId);
+    }
+
+    /** Throws if this is a partitioned cache, which would seem empty and idle to a caller without a router. */
+    public void checkNotPartitioned(long cacheId) {
+        CacheState state = replica.state();
         CacheInfo partitioned = state.shards().isPartitioned(cacheId) ? state.cache(cacheId) : null;
         if (partitioned != null) {
             throw RequestRejectedException.partitioned(partitioned.definition().name());

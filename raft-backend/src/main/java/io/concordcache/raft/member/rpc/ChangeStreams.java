@@ -64,6 +64,7 @@ public final class ChangeStreams {
     void open(long cacheId, RpcService.Sink sink, Runnable check) {
         ChangeStream stream = new ChangeStream(cacheId, sink, check, limits);
         consistency.awaitReady(ReadLevel.EVENTUAL);
+        consistency.checkNotPartitioned(cacheId);
         CacheStore.Subscription subscription = subscriptions.add(cacheId, stream);
         stream.onClose(() -> {
             backlog.remove(stream);
