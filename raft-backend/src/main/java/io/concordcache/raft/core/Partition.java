@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param maxEntries the bound of the whole partitioned cache, as is {@code maxBytes}
  * @param lastGain the timestamp at which slots last arrived; 0 if none ever did
- * @param lastLoss the timestamp at which slots last left; 0 if none ever did
+ * @param lastLoss the timestamp at which slots last left, or an added shard created the partition; otherwise 0
  */
 public record Partition(
         SlotSet owned,
@@ -57,7 +57,6 @@ public record Partition(
         if (earlier == null || (earlier.lastGain != lastGain && earlier.lastLoss != lastLoss)) {
             return SlotSet.NONE; // a slot may have left and returned
         }
-        // A partition that was deleted and defined again has lost slots without a record of it.
         return earlier.lastGain == lastGain ? owned : earlier.owned.intersection(owned);
     }
 

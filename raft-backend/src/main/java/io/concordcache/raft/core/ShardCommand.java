@@ -84,7 +84,7 @@ public sealed interface ShardCommand {
 
         @Override
         public Outcome applyTo(ShardLedger ledger, long stamp, List<Change> changes) {
-            return ledger.define(this);
+            return ledger.define(this, stamp);
         }
     }
 

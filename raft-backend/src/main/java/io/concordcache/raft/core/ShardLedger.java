@@ -187,14 +187,17 @@ public final class ShardLedger {
                 .allMatch(each -> each.owned().isEmpty() && each.outgoing() == null && each.incoming() == null);
     }
 
-    Outcome define(ShardCommand.Define define) {
+    Outcome define(ShardCommand.Define define, long stamp) {
         if (!identity.isDataShard() || identity.epoch() != define.epoch()) {
             return FAILED;
         }
         PartitionData known = partitions.get(define.info().id());
         if (known == null) {
             state.restore(define.info());
-            add(define.info(), new Partition(SlotSet.NONE, null, null, define.maxEntries(), define.maxBytes(), 0, 0));
+            // Counts as a loss, because a deleted partition of this id may have owned slots when a read began.
+            add(
+                    define.info(),
+                    new Partition(SlotSet.NONE, null, null, define.maxEntries(), define.maxBytes(), 0, stamp));
         } else {
             known.setBounds(define.maxEntries(), define.maxBytes());
         }

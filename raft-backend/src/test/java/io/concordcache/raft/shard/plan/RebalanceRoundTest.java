@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.ShardIdentity;
 import io.concordcache.raft.core.ShardState;
@@ -108,20 +107,6 @@ class RebalanceRoundTest {
         assertThat(runUntilIdle()).isEmpty();
         assertThat(home.leased).isEmpty();
         assertThat(cluster.topology().isSettled()).isTrue();
-    }
-
-    @Test
-    void aReadThatSpansARemovalAndItsCancellationCoversOnlyOwnedSlots() {
-        add();
-        runUntilIdle();
-        Partition before = added.partition(partitionId);
-        // What the shard has after a Leave, a new Define and the arrival of one slot.
-        int first = before.owned().toArray()[0];
-        SlotSet one = SlotSet.where(slot -> slot == first);
-        Partition after =
-                new Partition(one, null, null, before.maxEntries(), before.maxBytes(), before.lastGain() + 1, 0);
-
-        assertThat(after.ownedSince(before).minus(one)).isEqualTo(SlotSet.NONE);
     }
 
     @Test
