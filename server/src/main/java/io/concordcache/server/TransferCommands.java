@@ -27,7 +27,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -57,21 +56,31 @@ final class TransferCommands {
 
         @Override
         void run(RoutingStore store, CacheInfo cache) {
-            long id = cache.id();
+            try {
+                Files.createFile(file);
+                print("cache", cacheName, "exported", writeOrDelete(store, cache.id()));
+            } catch (FileAlreadyExistsException e) {
+                throw new IllegalArgumentException(file + " already exists; choose another name or remove it", e);
+            } catch (IOException e) {
+                throw new IllegalArgumentException(file + " cannot be written: " + e, e);
+            }
+        }
+
+        /** Deletes the file after a failure, because a partial export looks like a complete one. */
+        private long writeOrDelete(RoutingStore store, long id) throws IOException {
             long count = 0;
-            try (BufferedWriter out = Files.newBufferedWriter(file, StandardOpenOption.CREATE_NEW);
+            try (BufferedWriter out = Files.newBufferedWriter(file);
                     Progress progress = Progress.of("export", store.size(id))) {
                 Iterator<Bytes> keys = store.keys(id, ReadLevel.LINEARIZABLE);
                 while (keys.hasNext()) {
                     count += write(store, id, next(keys), out);
                     progress.stepTo(count);
                 }
-            } catch (FileAlreadyExistsException e) {
-                throw new IllegalArgumentException(file + " already exists; choose another name or remove it", e);
-            } catch (IOException e) {
-                throw new IllegalArgumentException(file + " cannot be written: " + e, e);
+            } catch (IOException | RuntimeException e) {
+                Files.deleteIfExists(file);
+                throw e;
             }
-            print("cache", cacheName, "exported", count);
+            return count;
         }
 
         private static List<Bytes> next(Iterator<Bytes> keys) {
