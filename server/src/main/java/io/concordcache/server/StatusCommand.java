@@ -2,6 +2,7 @@ package io.concordcache.server;
 
 import io.concordcache.raft.client.AdminClient;
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.ShardIdentity;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
@@ -51,13 +52,17 @@ final class StatusCommand extends SingleServerCommand {
     @Override
     int run(AdminClient server) {
         ClusterStatus status = server.admin().status();
-        List<Topology.Shard> shards = shards(server, status);
+        ShardIdentity identity = shardIdentity(server, status);
+        List<Topology.Shard> shards = identity.topology().shards();
         Report first = report(server, status);
         List<Report> reports = new ArrayList<>(List.of(shards.size() > 1 ? first.of(shards.get(0)) : first));
         shards.stream()
                 .filter(shard -> shard.id() != Topology.HOME && shard.state() != Topology.State.LOST)
                 .forEach(shard -> reports.add(report(shard).of(shard)));
         printReports(reports);
+        if (!identity.problem().isEmpty()) {
+            target.printError("warning: " + identity.problem());
+        }
         int code = 0;
         for (Report report : reports) {
             if (report.error != null) {
@@ -68,16 +73,16 @@ final class StatusCommand extends SingleServerCommand {
         return code;
     }
 
-    /** Returns no shards if the topology is unknown. */
-    private List<Topology.Shard> shards(AdminClient server, ClusterStatus status) {
+    /** Returns that of a cluster without added shards if the topology is unknown. */
+    private ShardIdentity shardIdentity(AdminClient server, ClusterStatus status) {
         if (status.leader() == null || status.featureLevel() < FeatureLevel.PARTITIONED_CACHES) {
-            return List.of();
+            return ShardIdentity.NONE;
         }
         try {
-            return server.shardState().identity().topology().shards();
+            return server.shardState().identity();
         } catch (StoreException e) {
             target.printError("warning: added shards, if any, are not shown: " + e.getMessage());
-            return List.of();
+            return ShardIdentity.NONE;
         }
     }
 

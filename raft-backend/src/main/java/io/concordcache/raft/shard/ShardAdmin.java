@@ -93,8 +93,18 @@ public final class ShardAdmin {
         change(now -> TopologyChanges.abandon(now, name));
     }
 
-    /** Recreates, empty, the slots that have no owner or several after a shard lost data. */
+    /** Recreates, empty, the slots that have no owner or several after a shard lost data. All shards must respond. */
     public void repair() {
+        ClusterView view = view(store.operationTimeout());
+        for (Topology.Shard shard : view.topology().shards()) {
+            if (shard.state() != Topology.State.LOST && !view.states().containsKey(shard.id())) {
+                throw new RequestRejectedException(
+                        Reason.PARTITIONED,
+                        "nothing was repaired: the shard '" + shard.name()
+                                + "' does not respond; start its servers, or run:" + " concord shards remove "
+                                + shard.name() + " --lost");
+            }
+        }
         change(TopologyChanges::repair);
     }
 

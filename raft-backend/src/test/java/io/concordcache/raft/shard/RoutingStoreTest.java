@@ -16,6 +16,7 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.shard.route.RoutingStore;
@@ -241,6 +242,31 @@ class RoutingStoreTest {
         assertThat(b.isDown).isTrue();
     }
 
+    /** The shard deletes its partition in between, and with it the record that slots have left. */
+    @Test
+    void aReadThatSpansTheRemovalAndReturnOfItsShardIsNotTrusted() {
+        shards.add("b");
+        long partitionId = Partition.idOf(cache.id());
+        Partition before = shards.shard("b").store.shardState().partition(partitionId);
+        shards.admin().remove("b");
+        shards.rebalance();
+        shards.admin().add("b", LocalShards.servers("b"));
+        shards.rebalance();
+
+        Partition after = shards.shard("b").store.shardState().partition(partitionId);
+        assertThat(after.owned().intersection(before.owned())).isNotEqualTo(SlotSet.NONE);
+        assertThat(after.ownedSince(before)).isEqualTo(SlotSet.NONE);
+    }
+
+    /** A pending repair would empty the shard's slots if it came back on the wrong directory. */
+    @Test
+    void aRepairIsRefusedWhileAShardIsDown() {
+        shards.add("b");
+        shards.shard("b").isDown = true;
+        assertRejected(shards.admin()::repair, Reason.PARTITIONED, "the shard 'b' does not respond");
+        assertThat(shards.view().topology().isSettled()).isTrue();
+    }
+
     @Test
     void theNearCacheOfARemovedShardIsClosed() {
         shards.add("b");
@@ -360,7 +386,7 @@ class RoutingStoreTest {
         shards.add("b");
         List<Bytes> lost = keysOf("b");
         shards.start("b");
-        assertThat(shards.rebalance()).contains("concord shards repair");
+        assertThat(shards.rebalance()).contains("the shard 'b' lost data", "concord shards repair");
         TestCache client = TestCache.open(shards.connect());
         CompletableFuture<List<Outcome>> write = client.store().submit(client.put(lost.get(0), Condition.ABSENT));
         assertThat(client.getAll(keysOf("home"))).doesNotContainNull();

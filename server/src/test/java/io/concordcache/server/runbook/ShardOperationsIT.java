@@ -146,6 +146,9 @@ class ShardOperationsIT extends ClusterFixture {
         assertThat(succeed(home, "cache list --timeout 1s")).contains("orders - ", "shard 's2'");
         assertThat(fail(home, "backup " + backup + " --timeout 1s")).contains("backup failed", "'s2'");
         assertThat(backup).doesNotExist();
+        Path export = temporary.resolve("partial.jsonl");
+        assertThat(fail(home, "export orders " + export + " --timeout 1s")).contains("shard 's2'");
+        assertThat(export).doesNotExist();
         second.start().awaitReady();
         assertThat(succeed(home, "backup " + backup)).contains("orders " + ENTRIES);
 
@@ -153,6 +156,7 @@ class ShardOperationsIT extends ClusterFixture {
         second.deleteDirectory();
         second.start().awaitReady();
         await().until(() -> succeed(home, "shards list").contains("concord shards repair"));
+        assertThat(succeed(home, "status")).contains("the shard 's2' lost data");
         assertThat(fail(home, "shards repair")).contains("--yes");
         succeed(home, "shards repair --yes");
         assertThat(count(home)).isBetween(1, ENTRIES - 1);

@@ -149,7 +149,7 @@ public final class RebalanceRound {
             if (!view.contested(id).isEmpty()
                     || (hasAllStates(view) && !view.ownerless(id).isEmpty())) {
                 problems.add("the cache '" + cache.info().definition().name() + "' has slots without exactly one owner,"
-                        + " because a shard lost data; run: concord shards repair");
+                        + " because " + suspect(view, id) + " lost data; run: concord shards repair");
                 continue;
             }
             for (Topology.Shard source : view.reachable()) {
@@ -177,6 +177,16 @@ public final class RebalanceRound {
             problems.add(String.valueOf(e.getMessage()));
             return Progress.MOVE_FAILED;
         }
+    }
+
+    /** Names the shard that has lost a partition, if only one owns none of its slots. */
+    private static String suspect(ClusterView view, long partitionId) {
+        List<Topology.Shard> empty = view.reachable().stream()
+                .filter(shard -> view.owned(shard.id(), partitionId).isEmpty())
+                .toList();
+        return empty.size() == 1 && empty.get(0).state() == Topology.State.ACTIVE
+                ? "the shard '" + empty.get(0).name() + "'"
+                : "a shard";
     }
 
     /**
