@@ -92,8 +92,8 @@ final class ObservedCaches {
             }
             id = info.id();
         } else {
-            Outcome created = store.execute(
-                    new Command.CreateCache(CacheDefinition.named(name).withPartitioned(partitioned)));
+            // Also runs on the previous release, which cannot partition; partitioned caches exist already.
+            Outcome created = store.execute(new Command.CreateCache(CacheDefinition.named(name)));
             id = created.held() ? created.afterVersion() : created.beforeVersion();
         }
         ListenerChecker watch = new ListenerChecker(name, !partitioned);
