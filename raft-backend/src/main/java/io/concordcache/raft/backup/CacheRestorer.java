@@ -13,6 +13,7 @@ import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
+import io.concordcache.raft.store.RequestRejectedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -141,6 +142,9 @@ final class CacheRestorer extends BackupVisitor {
                 throw new ConflictException("an application concurrently created the cache '" + name + "'");
             }
             CacheInfo found = store.cache(name);
+            if (isEmbedded && found != null && found.definition().isPartitioned()) {
+                throw RequestRejectedException.partitioned(name);
+            }
             if (found == null
                     || !CacheProperty.attributesWithoutOrigins(Amendment.plain(found.definition()))
                             .equals(CacheProperty.attributesWithoutOrigins(wanted))) {

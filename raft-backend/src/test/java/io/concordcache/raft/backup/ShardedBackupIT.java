@@ -126,6 +126,11 @@ class ShardedBackupIT {
             RoutingStore store = cluster.connect();
             fill(store);
             var unused = Backup.take(store, file, bytes -> {});
+
+            assertThatThrownBy(() -> Backup.replace(cluster.group("home").store("home1"), file, entries -> {}))
+                    .hasMessageContaining("the cache 'orders' is partitioned");
+            assertThat(store.size(store.cache("orders").id())).isEqualTo(KEYS.size());
+            assertThat(store.cache("orders").definition().isPartitioned()).isTrue();
         }
         try (MemberStore embedded = MemberStore.start(MemberSettings.memory())) {
             assertThat(Backup.restore(embedded, file, entries -> {}).entries()).isEqualTo(6_000);
