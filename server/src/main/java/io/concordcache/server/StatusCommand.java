@@ -60,7 +60,7 @@ final class StatusCommand extends SingleServerCommand {
                 .filter(shard -> shard.id() != Topology.HOME && shard.state() != Topology.State.LOST)
                 .forEach(shard -> reports.add(report(shard).of(shard)));
         printReports(reports);
-        if (!identity.problem().isEmpty()) {
+        if (shards.size() > 1 && !identity.problem().isEmpty()) {
             target.printError("warning: " + identity.problem());
         }
         int code = 0;

@@ -37,11 +37,15 @@ public final class ShardLedger {
         return !Partition.isPartitionId(cacheId) && hasPartitions() && partitions.containsKey(Partition.idOf(cacheId));
     }
 
-    /** Returns whether other shards act on a command, so that it must survive a power loss with durability {@code disk} too. */
+    /**
+     * Returns whether other shards may act on a command, so that it must survive a power loss with durability {@code disk} too. A lagging
+     * replica may not know the command's cache yet.
+     */
     public boolean needsFsync(Command command) {
         return command instanceof Command.Sharding sharding
                 ? !(sharding.step() instanceof ShardCommand.ClearSlots)
-                : command instanceof Command.DestroyCache destroy && isPartitioned(destroy.cacheId());
+                : command instanceof Command.DestroyCache destroy
+                        && (isPartitioned(destroy.cacheId()) || !state.exists(destroy.cacheId()));
     }
 
     /** Returns a partition; null if there is none with this id. */

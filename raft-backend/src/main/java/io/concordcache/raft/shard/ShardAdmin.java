@@ -96,6 +96,9 @@ public final class ShardAdmin {
     /** Recreates, empty, the slots that have no owner or several after a shard lost data. All shards must respond. */
     public void repair() {
         ClusterView view = view(store.operationTimeout());
+        if (view.topology().repair()) {
+            return;
+        }
         for (Topology.Shard shard : view.topology().shards()) {
             if (shard.state() != Topology.State.LOST && !view.states().containsKey(shard.id())) {
                 throw new RequestRejectedException(

@@ -274,6 +274,12 @@ class RoutingStoreTest {
             keys().forEach(key -> reader.get(key, ReadLevel.LINEARIZABLE));
             assertThat(shards.shard("b").openReaders).hasValue(1);
             shards.admin().remove("b");
+            shards.beforeStep(step -> {
+                if (step instanceof ShardCommand.SetTopology) { // b has no partition, but is still in the topology
+                    var unused = cache.store().directory().readAll(Duration.ofSeconds(5));
+                    keys().forEach(key -> reader.get(key, ReadLevel.LINEARIZABLE));
+                }
+            });
             shards.rebalance();
             cache.store().directory().refreshHome();
 

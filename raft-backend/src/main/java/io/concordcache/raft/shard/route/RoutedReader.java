@@ -37,7 +37,10 @@ final class RoutedReader implements EntryReader {
     /** Returns the reader of a key's presumed owner; null if none is known. */
     private @Nullable EntryReader ofOwner(Bytes key) {
         SlotRouter.OwnerTable owners = router.owners();
-        int index = owners.indexOf(key);
+        return readerAt(owners, owners.indexOf(key));
+    }
+
+    private @Nullable EntryReader readerAt(SlotRouter.OwnerTable owners, int index) {
         Routes known = routes;
         EntryReader reader = known != null && known.owners == owners ? known.readers[index] : null;
         if (reader != null) {
@@ -85,8 +88,10 @@ final class RoutedReader implements EntryReader {
     @Override
     public @Nullable Entry get(Bytes key, ReadLevel level) {
         return reads.get(key, shard -> {
-            EntryReader reader = ofOwner(key);
+            SlotRouter.OwnerTable owners = router.owners();
+            int index = owners.indexOf(key);
             // The hints may have changed since they named this shard, which then refuses the read.
+            EntryReader reader = shard.equals(owners.shardAt(index)) ? readerAt(owners, index) : null;
             return (reader != null ? reader : shard.store().reader(router.partitionId(), null)).get(key, level);
         });
     }

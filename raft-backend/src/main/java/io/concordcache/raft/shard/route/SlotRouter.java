@@ -79,6 +79,9 @@ final class SlotRouter {
     private volatile long changedNanos = System.nanoTime();
     private volatile boolean destroyed;
 
+    /** The connections at the last update. Guarded by this. */
+    private List<ShardConnection> shards = List.of();
+
     /** Claims that lacked a slot for a whole timeout. While they are current, calls on slots without an owner fail fast. */
     private volatile @Nullable List<Claim> incomplete;
 
@@ -120,7 +123,8 @@ final class SlotRouter {
         ShardState home = directory.home().state();
         destroyed |= home != null && home.find(partitionId()) == null;
         List<Claim> now = new ArrayList<>();
-        for (ShardConnection connection : directory.connections()) {
+        List<ShardConnection> connections = directory.connections();
+        for (ShardConnection connection : connections) {
             ShardState state = connection.state();
             Partition partition = state == null || destroyed ? null : state.partition(partitionId());
             if (partition != null) {
@@ -133,7 +137,10 @@ final class SlotRouter {
             owners = new OwnerTable(now);
             claims = now;
             incomplete = null;
+        } else if (!connections.equals(shards)) {
+            owners = new OwnerTable(now); // readers divide their near caches anew
         }
+        shards = connections;
     }
 
     /** Returns the presumed owner of a key; null if none is known. */
@@ -143,7 +150,7 @@ final class SlotRouter {
         return table.shardAt(table.indexOf(key));
     }
 
-    /** Returns the current hints; another instance after each change. */
+    /** Returns the current hints; another instance after they or the shards have changed. */
     OwnerTable owners() {
         return owners;
     }
