@@ -232,6 +232,7 @@ public final class ShardCoordinator implements AutoCloseable {
         if (joiningVersion != topology.version()) {
             joiningVersion = topology.version();
             joiningSinceNanos = System.nanoTime();
+            limits = limits.forNewShard();
         }
         return System.nanoTime() - joiningSinceNanos >= SUBSCRIPTION_GRACE.toNanos();
     }

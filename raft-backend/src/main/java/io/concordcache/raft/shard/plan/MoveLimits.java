@@ -26,6 +26,11 @@ public record MoveLimits(long maxBytes, long freezeMillis, long fastestMillis) {
         this(maxBytes, freezeMillis, 0);
     }
 
+    /** Returns the limits for the first move to a new shard, whose servers have not yet compiled the code of a move. */
+    public MoveLimits forNewShard() {
+        return new MoveLimits(MIN_BYTES, freezeMillis, fastestMillis);
+    }
+
     /** Returns the limits for the next move, after a round that took this long. The timeout grows only for a slot that needs it. */
     public MoveLimits after(long millis, boolean moved) {
         long fastest = moved && (fastestMillis == 0 || millis < fastestMillis) ? Math.max(1, millis) : fastestMillis;
