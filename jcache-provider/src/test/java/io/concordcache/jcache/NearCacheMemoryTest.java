@@ -2,6 +2,7 @@ package io.concordcache.jcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.cluster.Jvm;
 import io.concordcache.raft.store.MemoryBudget;
@@ -94,14 +95,18 @@ class NearCacheMemoryTest {
     void anIdleNearCacheShrinksAsTheDataGrows() throws IOException {
         CacheManager manager = open(RolesFixture.Role.SINGLE, "memory.max=4MB&caches.idle.compression=lz4");
         MemoryBudget memory = memory(manager);
-        readAll(filled(manager, "idle", 100), 100);
+        Cache<Integer, String> idle = filled(manager, "idle", 100);
+        readAll(idle, 100);
         assertThat(memory.use().nearCacheBytes()).isGreaterThan(3 << 20);
 
         var unused = filled(manager, "growing", 80);
 
-        assertThat(memory.use().nearCacheBytes())
-                .isBetween(1L, memory.nearCacheLimit())
-                .isLessThan(3 << 19);
+        // It may be empty: the buffers of the writes can take all spare bytes for a moment.
+        assertThat(memory.use().nearCacheBytes()).isLessThan(3 << 19);
+        await().untilAsserted(() -> {
+            readAll(idle, 100);
+            assertThat(memory.use().nearCacheBytes()).isBetween(1L, memory.nearCacheLimit());
+        });
     }
 
     private List<String> run(String heap, String... arguments) throws IOException, InterruptedException {
