@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("sampled")
 class ShardSimulationTest {
     private static final long SEEDS = SampleSize.of("concord.shard.seeds", 240);
     private static final long FIRST = Long.getLong("concord.shard.first", 0);
@@ -32,6 +31,7 @@ class ShardSimulationTest {
     }
 
     @Test
+    @Tag("sampled")
     void theInvariantsHold() {
         Map<String, Long> counts = new ConcurrentHashMap<>();
         LongStream.range(FIRST, FIRST + SEEDS).parallel().forEach(seed -> {
