@@ -92,8 +92,8 @@ final class ObservedCaches {
             }
             id = info.id();
         } else {
-            // Also runs on the previous release, which cannot partition; partitioned caches exist already.
-            Outcome created = store.execute(new Command.CreateCache(CacheDefinition.named(name)));
+            CacheDefinition plain = CacheDefinition.named(name); // the previous release lacks withPartitioned
+            Outcome created = store.execute(new Command.CreateCache(partitioned ? plain.withPartitioned(true) : plain));
             id = created.held() ? created.afterVersion() : created.beforeVersion();
         }
         ListenerChecker watch = new ListenerChecker(name, !partitioned);
