@@ -8,8 +8,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -23,7 +23,8 @@ final class SegmentDeleter {
     private final ThreadFactory threads = StoreThreads.daemon("concord-purge");
     private final Queue<Segment> purged = new ConcurrentLinkedQueue<>();
     private final ReentrantLock deleting = new ReentrantLock();
-    private volatile @Nullable Thread latest;
+    /** The background deletions that have been started and may still change files. */
+    private final AtomicInteger pending = new AtomicInteger();
 
     SegmentDeleter(RetainedFiles retained) {
         this.retained = retained;
@@ -42,16 +43,29 @@ final class SegmentDeleter {
         CompletableFuture<Void> done = new CompletableFuture<>();
         Thread thread = threads.newThread(() -> {
             try {
-                delete();
+                deletePending();
                 done.complete(null);
             } catch (IOException e) {
                 LOG.warn("cannot delete a log segment; retrying after the next snapshot", e);
                 done.completeExceptionally(e);
             }
         });
-        latest = thread;
-        thread.start();
+        pending.incrementAndGet();
+        try {
+            thread.start();
+        } catch (OutOfMemoryError noThread) {
+            pending.decrementAndGet();
+            throw noThread;
+        }
         return done;
+    }
+
+    private void deletePending() throws IOException {
+        try {
+            delete();
+        } finally {
+            pending.decrementAndGet();
+        }
     }
 
     /** Deletes the queued segments on the calling thread. */
@@ -67,9 +81,8 @@ final class SegmentDeleter {
         }
     }
 
-    /** Returns whether a deletion is in progress. */
+    /** Returns whether a deletion is in progress. One whose future has completed is not. */
     boolean isDeleting() {
-        Thread thread = latest;
-        return deleting.isLocked() || (thread != null && thread.isAlive());
+        return deleting.isLocked() || pending.get() > 0;
     }
 }

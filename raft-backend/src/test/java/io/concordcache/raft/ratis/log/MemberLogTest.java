@@ -15,6 +15,7 @@ import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -195,8 +196,8 @@ class MemberLogTest {
                     }
                     case 3 -> {
                         if (durability != Durability.MEMORY) {
-                            log.close();
-                            assertThat(log.isTerminated()).isTrue();
+                            log.close(); // does not wait for a slow fsync
+                            await().pollDelay(Duration.ZERO).until(log::isTerminated);
                             assertThat(LogFiles.check(current(), dropped)).isEqualTo(next - 1);
                             log = open(durability, -1);
                         }
@@ -680,6 +681,29 @@ class MemberLogTest {
             purged.join();
             assertThat(oldest).doesNotExist();
         }
+    }
+
+    /** The callback runs on the thread that deleted the files, which is therefore still alive. */
+    @Test
+    void aCompletedPurgeDoesNotDelayTermination() throws Exception {
+        RetainedFiles retained = RetainedFiles.none();
+        LogMemoryBudget memory = new LogMemoryBudget(MemoryBudget.unshared());
+        MemberLog log = new MemberLog(MEMBER, storage(), Durability.DISK, retained, memory, heard);
+        log.open(-1, configuration -> {});
+        appendLarge(log, 0, 29);
+        CompletableFuture<Void> checked = new CompletableFuture<>();
+        CompletableFuture<Void> purged;
+        synchronized (retained) {
+            purged = log.purge(25).thenRun(checked::join);
+            log.close();
+            assertThat(log.isTerminated()).as("while files are being deleted").isFalse();
+        }
+        try {
+            await().until(log::isTerminated);
+        } finally {
+            checked.complete(null);
+        }
+        purged.join();
     }
 
     private static void appendLarge(MemberLog log, long first, long last) {
