@@ -2,6 +2,7 @@ package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.commit.GroupCommit;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
@@ -18,8 +19,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
@@ -68,6 +70,9 @@ public final class RatisMember implements AutoCloseable {
     private final RaftGroupId groupId;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callId = new AtomicLong();
+    private final AtomicReference<CompletableFuture<Void>> lastSnapshotRequest =
+            new AtomicReference<>(CompletableFuture.completedFuture(null));
+    private final ThreadFactory purgeThreads = StoreThreads.daemon("concord-purge");
     private final WriteBacklog backlog;
     private final GroupMembership membership;
 
@@ -331,19 +336,28 @@ public final class RatisMember implements AutoCloseable {
         return new VoteConnections(server, memberId());
     }
 
-    /** Notifies Ratis of a new snapshot, so that it purges the log up to it. Does not block. */
+    /**
+     * Notifies Ratis of a new snapshot, so that it purges the log up to it and sends it to followers. Does not block.
+     *
+     * <p>Requests are sent one at a time. Ratis 3.3.0 drops one that arrives while it handles another
+     * ({@code SnapshotManagementRequestHandler}), and would keep offering the older snapshot, although its file or the log after it is gone.
+     */
     public void snapshotTaken() {
-        try {
-            var unused = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
-                            clientId, id, groupId, callId.incrementAndGet(), SNAPSHOT_TIMEOUT_MILLIS, 1))
-                    .whenComplete((reply, failure) -> {
-                        if (failure != null) {
-                            LOG.debug("the log was not purged after this snapshot", failure);
-                        }
-                    });
-        } catch (CompletionException e) {
-            LOG.debug("the log was not purged after this snapshot", e);
-        }
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        var unused = lastSnapshotRequest
+                .getAndSet(done)
+                .thenComposeAsync(
+                        previous -> server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
+                                clientId, id, groupId, callId.incrementAndGet(), SNAPSHOT_TIMEOUT_MILLIS, 1)),
+                        // The call waits for the server lock, which Ratis' updater must not: it completes the previous
+                        // request.
+                        task -> purgeThreads.newThread(task).start())
+                .whenComplete((reply, failure) -> {
+                    if (failure != null) {
+                        LOG.debug("the log was not purged after this snapshot", failure);
+                    }
+                    done.complete(null);
+                });
     }
 
     /**

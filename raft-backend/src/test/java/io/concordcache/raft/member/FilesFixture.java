@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,6 +50,14 @@ abstract class FilesFixture {
                         1L << 40,
                         "snapshots.interval",
                         Duration.ofDays(1)));
+    }
+
+    /** As {@link #snapshotsEach}, with durability {@code memory}. */
+    static MemberSettings inMemory(MemberSettings settings, long snapshotEntries) {
+        Map<String, Object> changes = new HashMap<>();
+        changes.put("durability", Durability.MEMORY);
+        changes.put("directory", null);
+        return RecordCopier.with(snapshotsEach(settings, snapshotEntries), changes);
     }
 
     MemberSettings alone(long snapshotEntries) {

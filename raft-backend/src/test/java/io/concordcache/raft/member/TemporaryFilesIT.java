@@ -8,18 +8,14 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.backup.Backup;
 import io.concordcache.raft.member.replica.StoreDirectory;
 import io.concordcache.raft.ratis.storage.Directories;
-import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
-import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,13 +27,6 @@ import org.junit.jupiter.api.condition.OS;
 @Timeout(180)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "members do not retain deleted files on Windows")
 class TemporaryFilesIT extends FilesFixture {
-    private static MemberSettings inMemory(MemberSettings settings) {
-        Map<String, Object> changes = new HashMap<>();
-        changes.put("durability", Durability.MEMORY);
-        changes.put("directory", null);
-        return RecordCopier.with(snapshotsEach(settings, 50), changes);
-    }
-
     private static Path directoryOf(MemberStore store) {
         return store.components().directory.path();
     }
@@ -89,7 +78,7 @@ class TemporaryFilesIT extends FilesFixture {
     @Test
     @Tag("slow")
     void aClusterKeepsItsEntries() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(3, TemporaryFilesIT::inMemory)) {
+        try (LocalCluster cluster = LocalCluster.start(3, settings -> inMemory(settings, 50))) {
             MemberStore first = cluster.store("m1");
             fill(first, ENTRIES);
             long cache = Objects.requireNonNull(first.cache("c")).id();
