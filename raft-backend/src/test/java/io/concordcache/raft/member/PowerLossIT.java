@@ -98,8 +98,8 @@ class PowerLossIT extends FilesFixture {
                 assertThat(store.execute(new Command.Sharding(new ShardCommand.Fence(7, 2, epoch)))
                                 .held())
                         .isTrue();
-                Path after = layer.survivors(temporary.resolve("after" + epoch));
                 long step = store.current().position().lastIndex();
+                Path after = layer.survivors(temporary.resolve("after" + epoch));
                 int copies = 0;
                 for (Member member : cluster.members()) {
                     Path group =

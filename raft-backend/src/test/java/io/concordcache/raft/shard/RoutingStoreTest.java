@@ -423,7 +423,8 @@ class RoutingStoreTest {
         shards.rebalance();
         shards.admin().repair();
         shards.rebalance();
-        assertThat(client.put(lost).held()).isTrue();
+        await().ignoreExceptionsInstanceOf(StoreUnavailableException.class) // until the client has refreshed its hints
+                .until(() -> client.put(lost).held());
     }
 
     @Test

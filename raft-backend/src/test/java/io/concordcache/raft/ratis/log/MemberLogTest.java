@@ -671,6 +671,7 @@ class MemberLogTest {
         try (MemberLog log = new MemberLog(MEMBER, storage(), Durability.DISK, retained, memory, heard)) {
             log.open(-1, configuration -> {});
             appendLarge(log, 0, 29);
+            awaitRenames(log);
             Path oldest = oldestFile();
             CompletableFuture<Long> purged;
             synchronized (retained) {
@@ -691,6 +692,7 @@ class MemberLogTest {
         MemberLog log = new MemberLog(MEMBER, storage(), Durability.DISK, retained, memory, heard);
         log.open(-1, configuration -> {});
         appendLarge(log, 0, 29);
+        awaitRenames(log);
         CompletableFuture<Void> checked = new CompletableFuture<>();
         CompletableFuture<Void> purged;
         synchronized (retained) {
@@ -704,6 +706,17 @@ class MemberLogTest {
             checked.complete(null);
         }
         purged.join();
+    }
+
+    /** The fsync thread renames full segments under the write lock, and needs the monitor of the retained files for it. */
+    private void awaitRenames(MemberLog log) throws ReflectiveOperationException {
+        await().ignoreException(NoSuchFileException.class)
+                .untilAsserted(() -> assertThat(segmentNames())
+                        .filteredOn(name -> name.startsWith("log_inprogress_"))
+                        .hasSize(1));
+        Lock writing = (Lock) field(log, "writing");
+        writing.lock(); // the last rename is complete
+        writing.unlock();
     }
 
     private static void appendLarge(MemberLog log, long first, long last) {
