@@ -165,13 +165,15 @@ final class LogApplier {
 
     /** Processes one of Ratis' own entries, or a snapshot, while no entry is applied. Called by Ratis' updater. */
     <E extends Exception> void exclusively(Work<E> work) throws E {
+        long processed;
         applying.lock();
         try {
             work.run();
+            processed = applied.get(); // after the unlock, other threads apply entries that the updater has not seen
         } finally {
             applying.unlock();
         }
-        followed(applied.get());
+        followed(processed);
     }
 
     /** Stops applying. Returns false if another thread is still applying after a few seconds. */
