@@ -340,7 +340,7 @@ public final class RatisMember implements AutoCloseable {
      * Notifies Ratis of a new snapshot, so that it purges the log up to it and sends it to followers. Does not block.
      *
      * <p>Requests are sent one at a time. Ratis 3.3.0 drops one that arrives while it handles another
-     * ({@code SnapshotManagementRequestHandler}), and would keep offering the older snapshot, although its file or the log after it is gone.
+     * ({@code SnapshotManagementRequestHandler}), and the log would stay until the next snapshot.
      */
     public void snapshotTaken() {
         CompletableFuture<Void> done = new CompletableFuture<>();

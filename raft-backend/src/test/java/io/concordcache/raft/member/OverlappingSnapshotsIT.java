@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class OverlappingSnapshotsIT extends FilesFixture {
     @Test
     void theLeaderSendsTheNewerOneToANewMember() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(3, settings -> inMemory(settings, 100_000))) {
+        try (LocalCluster cluster = LocalCluster.start(1, settings -> inMemory(settings, 100_000))) {
             MemberStore leader = cluster.store(cluster.leader());
             TextCache.fill(leader, ENTRIES);
             long cache = Objects.requireNonNull(leader.cache("c")).id();
@@ -39,9 +39,9 @@ class OverlappingSnapshotsIT extends FilesFixture {
                         .exists();
                 assertThat(latest.getIndex()).isEqualTo(machine.snapshotIndex());
             });
-            Member fourth = LocalCluster.freeMembers("m4").get(0);
-            try (MemberStore added = MemberStore.start(cluster.settings(fourth, true))) {
-                leader.admin().addMember(fourth);
+            Member second = LocalCluster.freeMembers("m2").get(0);
+            try (MemberStore added = MemberStore.start(cluster.settings(second, true))) {
+                leader.admin().addMember(second);
                 await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> TextCache.assertFilled(added, ENTRIES));
             }
         }

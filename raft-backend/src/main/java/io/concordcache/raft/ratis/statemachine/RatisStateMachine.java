@@ -687,9 +687,9 @@ public final class RatisStateMachine extends BaseStateMachine {
      */
     @Override
     public long takeSnapshot() {
-        snapshots.announce();
+        long announced = snapshots.announce();
         RaftConfigFileGuard kept = members;
-        long forgettable = kept == null ? snapshots.lastIndex() : kept.purgeableIndex(snapshots.lastIndex());
+        long forgettable = kept == null ? announced : kept.purgeableIndex(announced);
         return Math.min(forgettable, components().log().followedIndex());
     }
 

@@ -112,12 +112,23 @@ final class SnapshotTaker {
      * Publishes the latest snapshot to Ratis. Call only when Ratis requests a snapshot: if it knew of this one earlier,
      * it would consider the request fulfilled unless there were newer entries, and purge nothing
      * ({@code RaftServerImpl.takeSnapshotAsync}, 3.3.0).
+     *
+     * @return the index up to which the log may be purged: followers need the entries after the snapshot that Ratis sends them
      */
-    void announce() {
+    long announce() {
         SingleFileSnapshotInfo latest = written;
         if (latest != null) {
             var unused = storage.updateLatestSnapshot(latest);
         }
+        if (!hasFiles()) {
+            return lastIndex.get();
+        }
+        SingleFileSnapshotInfo announced = storage.getLatestSnapshot();
+        return announced == null ? RaftLog.INVALID_LOG_INDEX : announced.getIndex();
+    }
+
+    private boolean hasFiles() {
+        return settings.logDurability() != Durability.MEMORY;
     }
 
     /** Returns the last index of the latest complete snapshot. */
@@ -156,7 +167,7 @@ final class SnapshotTaker {
             StateView view = view(machine);
             writer.execute(() -> write(view, copy));
         }
-        boolean hasFiles = settings.logDurability() != Durability.MEMORY;
+        boolean hasFiles = hasFiles();
         if (writing || !(wanted || schedule.isDue(() -> hasFiles ? SnapshotCodec.entryBytes(machine.state()) : 0))) {
             return;
         }

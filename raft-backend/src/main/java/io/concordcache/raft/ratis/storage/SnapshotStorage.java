@@ -4,13 +4,16 @@ import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,7 +44,10 @@ public final class SnapshotStorage extends SimpleStateMachineStorage {
     }
 
     /**
-     * A file system frees a file's blocks when its last handle is closed, which takes seconds for gigabytes. Ratis' thread, which
+     * Counts the retained snapshots from the latest one that Ratis knows, which it sends to followers. Ratis 3.3.0 counts from the newest
+     * file, which may not be announced yet.
+     *
+     * <p>A file system frees a file's blocks when its last handle is closed, which takes seconds for gigabytes. Ratis' thread, which
      * completes writes, therefore only removes the names.
      */
     @Override
@@ -50,15 +56,23 @@ public final class SnapshotStorage extends SimpleStateMachineStorage {
         if (latest == null) {
             return; // a single node with durability memory has none, and its directory may have been deleted
         }
+        List<SnapshotFile> older = SnapshotFile.list(latest.getFile().getPath().resolveSibling("")).stream()
+                .filter(snapshot -> snapshot.index() < latest.getIndex())
+                .sorted(Comparator.comparingLong(SnapshotFile::index).reversed())
+                .toList();
+        int retained = 1;
         List<FileChannel> handles = new ArrayList<>();
         try {
-            for (SnapshotFile snapshot :
-                    SnapshotFile.list(latest.getFile().getPath().resolveSibling(""))) {
-                if (snapshot.index() < latest.getIndex()) {
+            for (SnapshotFile snapshot : older) {
+                Path checksum = SnapshotFile.checksumFile(snapshot.file());
+                if (retained < policy.getNumSnapshotsRetained()) {
+                    retained += Files.exists(checksum) ? 1 : 0;
+                } else {
                     hold(snapshot.file(), handles);
+                    FileUtils.deletePathQuietly(checksum);
+                    FileUtils.deletePathQuietly(snapshot.file());
                 }
             }
-            super.cleanupOldSnapshots(policy);
         } finally {
             if (!handles.isEmpty()) {
                 threads.newThread(() -> handles.forEach(handle -> IOUtils.cleanup(LOG, handle)))

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ class SnapshotTakerTest {
     private long index;
     private ClientId client;
     private long cache;
+    private Runnable onAnnouncement = () -> {};
 
     private static Bytes bytes(String text) {
         return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
@@ -78,6 +80,12 @@ class SnapshotTakerTest {
             public File getSnapshotFile(long term, long endIndex) {
                 return file(endIndex).toFile();
             }
+
+            @Override
+            public SingleFileSnapshotInfo updateLatestSnapshot(SingleFileSnapshotInfo info) {
+                onAnnouncement.run();
+                return super.updateLatestSnapshot(info);
+            }
         };
         return new SnapshotTaker(
                 MemberSettings.durable(Durability.DISK, directory),
@@ -111,6 +119,21 @@ class SnapshotTakerTest {
         toWrite.remove().run();
         assertThat(value(file(1), cache)).isEqualTo("first");
         assertThat(value(file(2), cache)).isEqualTo("second");
+    }
+
+    @Test
+    void theLogIsNotPurgedBeyondTheAnnouncedSnapshot() {
+        SnapshotTaker snapshots = snapshots(() -> {});
+        snapshots.request();
+        snapshots.applied(machine, TermIndex.valueOf(1, 1), 1, true);
+        toWrite.remove().run();
+        snapshots.request();
+        snapshots.applied(machine, TermIndex.valueOf(1, 2), 1, true);
+
+        onAnnouncement = toWrite.remove();
+        assertThat(snapshots.announce()).isEqualTo(1);
+        onAnnouncement = () -> {};
+        assertThat(snapshots.announce()).isEqualTo(2);
     }
 
     /** A member that starts from it would wait for one that was removed long ago. */
