@@ -119,15 +119,26 @@ public final class ClientStore implements CacheStore {
      *     reject this client
      */
     public static ClientStore connect(ClientSettings settings) {
-        return connect(settings, null);
+        return connect(settings, null, null);
+    }
+
+    /**
+     * Connects to an added shard, with nothing shared with another client.
+     *
+     * @param shard the name that log lines use
+     * @throws StartException as {@link #connect}
+     */
+    public static ClientStore connectShard(String shard, ClientSettings settings) {
+        return connect(settings, shard, null);
     }
 
     /**
      * Connects to another shard with this client's credentials, memory budget, observers and tracing. Close it no later than this client.
      *
+     * @param shard the name that log lines use
      * @throws StartException as {@link #connect}
      */
-    public ClientStore connectShard(List<Member> shardServers) {
+    public ClientStore connectShard(String shard, List<Member> shardServers) {
         return connect(
                 new ClientSettings(
                         settings.clusterName(),
@@ -137,20 +148,23 @@ public final class ClientStore implements CacheStore {
                         settings.operationTimeout(),
                         settings.limits(),
                         settings.readLease()),
+                shard,
                 this);
     }
 
-    private static ClientStore connect(ClientSettings settings, @Nullable ClientStore home) {
+    private static ClientStore connect(ClientSettings settings, @Nullable String shard, @Nullable ClientStore home) {
         RatisVersion.warnOnMismatch();
         RatisLogging.quiet();
         FatalErrors errors = home == null ? new FatalErrors() : home.errors;
-        ClientStore store = StoreThreads.ownedBy(errors, () -> new ClientStore(settings, errors, home));
+        ClientStore store = StoreThreads.ownedBy(errors, () -> new ClientStore(settings, errors, shard, home));
+        String who = "a client of " + (shard == null ? "" : "shard '" + shard + "' of ") + "cluster '"
+                + settings.clusterName() + "'";
         try {
             store.servers.refresh(settings.operationTimeout());
             var unused = store.caches();
             store.scheduleMemberRefresh();
             store.log.started(
-                    "a client of cluster '" + settings.clusterName() + "'",
+                    who,
                     store.servers.leader(),
                     "members " + store.servers.advertised() + ", connected to "
                             + store.servers.current().id());
@@ -163,9 +177,7 @@ public final class ClientStore implements CacheStore {
                     && !RefusedLinkException.isCauseOf(e)
                     && !Thread.currentThread().isInterrupted()) {
                 store.scheduleMemberRefresh();
-                store.log.waiting(
-                        "a client of cluster '" + settings.clusterName() + "'",
-                        "for the servers " + settings.servers());
+                store.log.waiting(who, "for the servers " + settings.servers());
                 store.breaker.open(String.valueOf(e.getMessage()));
                 return store;
             }
@@ -177,7 +189,8 @@ public final class ClientStore implements CacheStore {
         }
     }
 
-    private ClientStore(ClientSettings settings, FatalErrors errors, @Nullable ClientStore home) {
+    private ClientStore(
+            ClientSettings settings, FatalErrors errors, @Nullable String shard, @Nullable ClientStore home) {
         this.settings = settings;
         this.errors = errors;
         observers = home == null ? new Observers() : home.observers;
@@ -194,7 +207,7 @@ public final class ClientStore implements CacheStore {
             throw e;
         }
         channels = new MemberChannels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), traces);
-        breaker = new CircuitBreaker(settings.operationTimeout(), this::probe);
+        breaker = new CircuitBreaker(shard, settings.operationTimeout(), this::probe);
         servers = new ServerPool(settings.servers(), channels, this::checkOpen, breaker);
         admin = new ClientAdmin(servers, channels, settings.operationTimeout());
         scheduler = StoreThreads.timer("concord-client-timer");

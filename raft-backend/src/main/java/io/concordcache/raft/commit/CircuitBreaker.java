@@ -48,6 +48,7 @@ public final class CircuitBreaker implements AutoCloseable {
         default void close() {}
     }
 
+    private final String subject;
     private final Duration timeout;
     private final long slowNanos;
     private final @Nullable Supplier<Probe> probes;
@@ -60,13 +61,21 @@ public final class CircuitBreaker implements AutoCloseable {
     private volatile @Nullable String outage;
     private volatile boolean closed;
 
-    /** @param probes creates a probe for each suspected outage */
-    public CircuitBreaker(Duration operationTimeout, Supplier<Probe> probes) {
-        this(operationTimeout, probes, threadPerTask(StoreThreads.daemon("concord-probe")), System::nanoTime);
+    /**
+     * @param shard names the added shard that the calls go to, for the log; null for any other store
+     * @param probes creates a probe for each suspected outage
+     */
+    public CircuitBreaker(@Nullable String shard, Duration operationTimeout, Supplier<Probe> probes) {
+        this(shard, operationTimeout, probes, threadPerTask(StoreThreads.daemon("concord-probe")), System::nanoTime);
     }
 
     CircuitBreaker(
-            Duration operationTimeout, @Nullable Supplier<Probe> probes, Executor executor, LongSupplier nanoTime) {
+            @Nullable String shard,
+            Duration operationTimeout,
+            @Nullable Supplier<Probe> probes,
+            Executor executor,
+            LongSupplier nanoTime) {
+        this.subject = shard == null ? "The store" : "Shard '" + shard + "'";
         this.timeout = operationTimeout;
         this.slowNanos = Math.min(SLOW_NANOS, operationTimeout.toNanos() / 2);
         this.probes = probes;
@@ -81,7 +90,7 @@ public final class CircuitBreaker implements AutoCloseable {
 
     /** Returns a breaker that never opens, for stores that have no quorum to lose or whose calls must not fail fast. */
     public static CircuitBreaker disabled() {
-        return new CircuitBreaker(Duration.ZERO, null, Runnable::run, System::nanoTime);
+        return new CircuitBreaker(null, Duration.ZERO, null, Runnable::run, System::nanoTime);
     }
 
     /** As {@link CacheStore#outage}. */
@@ -182,7 +191,7 @@ public final class CircuitBreaker implements AutoCloseable {
                 + " ms, so calls fail at once until one does: " + failure;
         outage = why;
         if (isNew) {
-            LOG.warn("The store is unavailable: {}", why);
+            LOG.warn("{} is unavailable: {}", subject, why);
             notifyListeners();
         }
     }
@@ -191,7 +200,7 @@ public final class CircuitBreaker implements AutoCloseable {
         boolean wasOpen = outage != null;
         outage = null;
         if (wasOpen && !closed) {
-            LOG.info("The store is available again after {} ms", TimeUnit.NANOSECONDS.toMillis(nanos));
+            LOG.info("{} is available again after {} ms", subject, TimeUnit.NANOSECONDS.toMillis(nanos));
             notifyListeners();
         }
     }

@@ -70,7 +70,7 @@ public final class MemberStore implements CacheStore {
         this.registrations = new StoreRegistrations(
                 settings.cluster() == null
                         ? CircuitBreaker.disabled()
-                        : new CircuitBreaker(settings.operationTimeout(), this::probe),
+                        : new CircuitBreaker(null, settings.operationTimeout(), this::probe),
                 memory,
                 errors,
                 serverDefinitions);

@@ -22,19 +22,21 @@ public final class ShardClients {
      */
     public static RoutingStore connect(ClientSettings settings) {
         ClientStore home = ClientStore.connect(settings);
-        return new RoutingStore(home, shard -> home.connectShard(servers(shard)));
+        return new RoutingStore(home, shard -> home.connectShard(shard.name(), servers(shard)));
     }
 
     /** Returns a connector with which a server reaches the other shards, as a client with its own certificate. */
     public static ShardConnector connectorOf(MemberSettings member) {
-        return shard -> ClientStore.connect(new ClientSettings(
-                member.clusterName(),
-                servers(shard),
-                member.security().tls(),
-                null,
-                member.operationTimeout(),
-                member.limits(),
-                Duration.ZERO));
+        return shard -> ClientStore.connectShard(
+                shard.name(),
+                new ClientSettings(
+                        member.clusterName(),
+                        servers(shard),
+                        member.security().tls(),
+                        null,
+                        member.operationTimeout(),
+                        member.limits(),
+                        Duration.ZERO));
     }
 
     private static List<Member> servers(Topology.Shard shard) {

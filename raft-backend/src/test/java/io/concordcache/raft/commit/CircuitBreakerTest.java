@@ -18,7 +18,7 @@ class CircuitBreakerTest {
     private LongPredicate hasQuorum = at -> false;
     private final List<String> changes = new ArrayList<>();
     private final CircuitBreaker breaker =
-            new CircuitBreaker(Duration.ofSeconds(5), this::probe, Runnable::run, () -> nanos(millis));
+            new CircuitBreaker(null, Duration.ofSeconds(5), this::probe, Runnable::run, () -> nanos(millis));
 
     CircuitBreakerTest() {
         var unused = breaker.onChange(() -> changes.add((breaker.outage() == null ? "closed " : "open ") + millis));

@@ -16,6 +16,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
@@ -88,6 +89,32 @@ class ShardFaultsIT {
             await().atMost(PATIENCE).until(() -> cache.store().outage() != null);
             assertThat(cache.put(ofB.get(0)).held()).isTrue();
             assertThat(cache.getAll(ofB)).doesNotContainNull();
+        }
+    }
+
+    @Test
+    void theLogNamesTheShardThatIsDown() throws IOException {
+        try (LogLines log = new LogLines("io.concordcache");
+                ShardedCluster cluster = ShardedCluster.start("b")) {
+            TestCache cache = TestCache.create(cluster.connect());
+            cluster.awaitBalanced();
+            cache.putAll();
+            Bytes ofB = TestCache.keysOf(cluster.view(), "b").get(0);
+            LocalCluster b = cluster.group("b");
+
+            b.stop("b1");
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                assertThatThrownBy(() -> cache.put(ofB)).isInstanceOf(StoreUnavailableException.class);
+                assertThat(log.all()).anyMatch(line -> line.contains("Shard 'b' is unavailable"));
+            });
+            b.startMember(b.members().get(0));
+            await().atMost(PATIENCE)
+                    .untilAsserted(() ->
+                            assertThat(log.all()).anyMatch(line -> line.contains("Shard 'b' is available again")));
+
+            assertThat(log.all())
+                    .anyMatch(line -> line.contains("a client of shard 'b' of cluster 'concord'"))
+                    .noneMatch(line -> line.contains("The store is"));
         }
     }
 
