@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.ratis.log.LogFiles;
+import io.concordcache.raft.ratis.storage.Directories;
 import io.concordcache.raft.ratis.storage.SnapshotFile;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
@@ -237,6 +238,89 @@ class BadSnapshotsIT extends FilesFixture {
             MemberStore again = cluster.startMember(cluster.members().get(2));
             assertThat(TextCache.get(again, cache, "k0", ReadLevel.LINEARIZABLE))
                     .isEqualTo("v0");
+        }
+    }
+
+    @Test
+    @DisplayName("Row 25: a power loss before the checksum file is written, with a log that ends before the snapshot")
+    void aSnapshotWithoutChecksumIsPreferredToAnOlderOne() throws IOException {
+        stopped(alone(50));
+        Path saved = temporary.resolve("saved");
+        copy(directory(), saved);
+        try (MemberStore store = MemberStore.start(alone(50))) {
+            long cache = Objects.requireNonNull(store.cache("c")).id();
+            fill(store, cache, ENTRIES + 1);
+            for (int i = 0; i < 2; i++) { // the first snapshot may have begun before the last key was written
+                Path before = newestSnapshot();
+                await().atMost(PATIENCE).until(() -> {
+                    fill(store, cache, 25);
+                    return !newestSnapshot().equals(before);
+                });
+            }
+        }
+        Path newest = newestSnapshot();
+        Files.copy(newest, saved.resolve(directory().relativize(newest)));
+        Directories.delete(directory());
+        Files.move(saved, directory());
+
+        try (MemberStore store = MemberStore.start(alone(50))) {
+            assertFilled(store, ENTRIES + 1);
+        }
+    }
+
+    @Test
+    @DisplayName(
+            "Row 25: a crash during a repair leaves the replacement, without checksum file, beside the corrupt snapshot")
+    void anInterruptedRepairIsCompleted() throws IOException {
+        stopped(alone(50));
+        Path newest = newestSnapshot();
+        Path corrupt = Files.write(newest.resolveSibling("snapshot.1_1"), new byte[100]);
+        SnapshotFile.saveChecksum(corrupt);
+        for (Path snapshot : files(directory(), "snapshot.")) {
+            if (!snapshot.equals(corrupt)) {
+                Files.deleteIfExists(snapshot.resolveSibling(snapshot.getFileName() + ".md5"));
+            }
+        }
+
+        try (MemberStore store = MemberStore.start(alone(50))) {
+            assertFilled(store, ENTRIES);
+        }
+    }
+
+    @Test
+    @DisplayName("Row 25: an incomplete snapshot is not ignored if the log has been purged beyond the previous one")
+    void aGapAfterTheLastUsableSnapshotIsRefused() throws IOException {
+        Path saved = temporary.resolve("saved");
+        String large = "x".repeat(500_000);
+        stopped(alone(50));
+        long older = Objects.requireNonNull(SnapshotFile.newest(SnapshotFile.list(only(directory(), "sm"))))
+                .index();
+        copy(only(directory(), "sm"), saved);
+        try (MemberStore store = MemberStore.start(alone(10))) {
+            long cache = Objects.requireNonNull(store.cache("c")).id();
+            await().atMost(PATIENCE).until(() -> {
+                TextCache.put(store, cache, "large", large);
+                return LogFiles.first(only(directory(), "current"), -1) > older + 1;
+            });
+        }
+        Path newest = newestSnapshot();
+        Files.write(saved.resolve(newest.getFileName()), Damage.FLIPPED.of(Files.readAllBytes(newest)));
+        Directories.delete(newest.getParent());
+        Files.move(saved, newest.getParent());
+
+        refuses(alone(10), "the entries from " + (older + 1), "are missing");
+    }
+
+    private Path newestSnapshot() throws IOException {
+        return Objects.requireNonNull(SnapshotFile.newest(SnapshotFile.list(only(directory(), "sm"))))
+                .file();
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> tree = Files.walk(from)) {
+            for (Path path : tree.toList()) {
+                Files.copy(path, to.resolve(from.relativize(path)));
+            }
         }
     }
 }

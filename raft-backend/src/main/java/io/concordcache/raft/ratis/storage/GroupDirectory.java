@@ -77,7 +77,7 @@ public final class GroupDirectory {
     }
 
     private void retainNewestSnapshot() throws IOException {
-        SnapshotFile newest = SnapshotFile.newest(SnapshotFile.list(snapshots));
+        SnapshotFile newest = SnapshotFile.toLoad(snapshots);
         if (newest != null) {
             retain(newest);
         }

@@ -30,6 +30,15 @@ public record SnapshotFile(Path file, long index) {
         return all.stream().max(Comparator.comparingLong(SnapshotFile::index)).orElse(null);
     }
 
+    /** Returns the snapshot that Ratis 3.3.0 loads: the newest one with an MD5 file or, if none has one, the newest. */
+    static @Nullable SnapshotFile toLoad(Path snapshots) throws IOException {
+        List<SnapshotFile> all = list(snapshots);
+        List<SnapshotFile> complete = all.stream()
+                .filter(snapshot -> Files.exists(checksumFile(snapshot.file)))
+                .toList();
+        return newest(complete.isEmpty() ? all : complete);
+    }
+
     public static List<SnapshotFile> list(Path snapshots) throws IOException {
         List<SnapshotFile> all = new ArrayList<>();
         if (Files.isDirectory(snapshots)) {
@@ -76,22 +85,31 @@ public record SnapshotFile(Path file, long index) {
     }
 
     /**
-     * Recreates unreadable MD5 files, which a failing disk can leave. If there is one, Ratis 3.3.0
-     * ({@code SimpleStateMachineStorage.findLatestSnapshot}) finds no snapshot at all, and a purged log is useless
-     * without one. This is safe because snapshots have checksums of their own.
+     * Recreates the missing and unreadable MD5 files of intact snapshots, which a crash or a failing disk can leave. Ratis 3.3.0
+     * ({@code SimpleStateMachineStorage.findLatestSnapshot}) skips a snapshot without one, and finds no snapshot at all if one is
+     * unreadable. This is safe because snapshots have checksums of their own.
      */
     static void repairChecksums(Path directory, String clusterName) throws IOException {
         for (SnapshotFile snapshot : list(directory)) {
             Path file = snapshot.file;
-            try {
-                var unused = MD5FileUtil.readStoredMd5ForFile(file.toFile());
-            } catch (IOException e) {
-                LOG.warn("{}; recreating the checksum file if the snapshot is intact", e.getMessage());
-                Files.delete(checksumFile(file));
+            if (!hasReadableChecksum(file)) {
+                LOG.warn(
+                        "the checksum file of {} is missing or unreadable; recreating it if the snapshot is intact",
+                        file);
+                Files.deleteIfExists(checksumFile(file));
                 if (isIntact(file, clusterName)) {
                     var unused = saveChecksum(file);
                 }
             }
+        }
+    }
+
+    private static boolean hasReadableChecksum(Path snapshot) {
+        try {
+            return MD5FileUtil.readStoredMd5ForFile(snapshot.toFile()) != null;
+        } catch (IOException e) {
+            LOG.debug("the checksum file of {} is unreadable", snapshot, e);
+            return false;
         }
     }
 }

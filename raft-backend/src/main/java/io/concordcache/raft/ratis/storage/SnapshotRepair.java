@@ -26,7 +26,6 @@ import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
-import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -119,8 +118,8 @@ public final class SnapshotRepair {
         var unused = SnapshotFile.saveChecksum(target);
         for (SnapshotFile old : damaged) {
             if (!old.file().equals(target)) {
+                Files.deleteIfExists(SnapshotFile.checksumFile(old.file()));
                 Files.deleteIfExists(old.file());
-                Files.deleteIfExists(old.file().resolveSibling(old.file().getFileName() + MD5FileUtil.MD5_SUFFIX));
             }
         }
         LOG.warn("replaced the corrupt snapshot with the snapshot of {} at index {}", other, last.index());

@@ -38,8 +38,8 @@ public final class StartupChecks {
 
     public static void check(MemberSettings settings, Path directory, RaftGroupId groupId) {
         refuseOtherCluster(settings, directory, groupId);
+        refuseFullDisk(directory); // first, because the next check writes repairs
         refuseCorruption(settings, directory, groupId);
-        refuseFullDisk(directory);
         InetSocketAddress listen = settings.address();
         if (listen != null) {
             probe(listen, settings.security());
@@ -149,7 +149,7 @@ public final class StartupChecks {
             boolean hasLog = !hasNoFiles(current, "log_*");
             boolean hasSnapshot = !hasNoFiles(snapshots, "snapshot.*");
             SnapshotFile.repairChecksums(snapshots, settings.clusterName());
-            SnapshotFile newest = SnapshotFile.newest(SnapshotFile.list(snapshots));
+            SnapshotFile newest = SnapshotFile.toLoad(snapshots);
             if (!Files.exists(vote) && (hasLog || hasSnapshot || Files.exists(members))) {
                 throw new CorruptDataException(
                         "the vote file " + vote + " is missing; without it this member could vote twice in one term");
