@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.cache.Caching;
+import javax.cache.spi.CachingProvider;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
@@ -105,6 +107,8 @@ public final class TckCluster implements LauncherSessionListener {
 
     @Override
     public void launcherSessionClosed(LauncherSession session) {
+        // The TCK leaves cache managers open, whose member would keep writing to the directory that is deleted below.
+        Caching.getCachingProviders().forEach(CachingProvider::close);
         if (shards != null) {
             shards.close();
         }
