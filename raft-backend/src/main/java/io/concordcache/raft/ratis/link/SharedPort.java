@@ -17,7 +17,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
@@ -35,6 +37,9 @@ public final class SharedPort extends NioServerSocketChannel {
     private static final Logger LOG = Log.of(SharedPort.class);
     /** A connection that sends nothing for this long is closed. */
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** How long gRPC may take to close its connections after the port has closed. */
+    private static final long CLOSE_GRACE_MILLIS = 1000;
 
     private static final long SELECT_MILLIS = 1000;
     private static final int MAX_SILENT = 1000;
@@ -66,6 +71,9 @@ public final class SharedPort extends NioServerSocketChannel {
 
     /** Dequeued but not yet dispatched; a closed selector does not list them. Confined to the selector thread. */
     private final Set<SocketChannel> undecided = new HashSet<>();
+
+    /** The open connections that were passed to gRPC. */
+    private final Set<PrefacedChannel> grpcConnections = ConcurrentHashMap.newKeySet();
 
     private final Selector selector;
 
@@ -99,8 +107,13 @@ public final class SharedPort extends NioServerSocketChannel {
         return 0;
     }
 
+    /**
+     * Also bounds the lifetime of the gRPC connections, because Ratis waits for them without a timeout. gRPC 1.82 never closes one that
+     * it is still setting up at {@code shutdownNow}, or whose peer has stopped reading.
+     */
     @Override
     protected void doClose() throws Exception {
+        grpcConnections.forEach(PrefacedChannel::abortAfterGracePeriod);
         super.doClose();
         selector.close();
     }
@@ -217,17 +230,25 @@ public final class SharedPort extends NioServerSocketChannel {
                 close(channel);
                 return;
             }
-            eventLoop().execute(() -> {
-                if (isOpen()) {
-                    pipeline().fireChannelRead(new PrefacedChannel(this, channel, start));
-                    pipeline().fireChannelReadComplete();
-                } else {
-                    close(channel);
-                }
-            });
+            eventLoop().execute(() -> passToGrpc(channel, start));
         } catch (IOException | RuntimeException e) {
             LOG.debug("a connection was lost", e);
             close(channel);
+        }
+    }
+
+    /** Runs on the port's event loop, as {@link #doClose} does. */
+    private void passToGrpc(SocketChannel channel, byte[] start) {
+        if (!isOpen()) {
+            close(channel);
+            return;
+        }
+        PrefacedChannel connection = new PrefacedChannel(this, channel, start);
+        pipeline().fireChannelRead(connection); // assigns its event loop
+        pipeline().fireChannelReadComplete();
+        if (connection.isOpen()) { // otherwise it has no event loop
+            grpcConnections.add(connection);
+            var unused = connection.closeFuture().addListener(closed -> grpcConnections.remove(connection));
         }
     }
 
@@ -262,6 +283,16 @@ public final class SharedPort extends NioServerSocketChannel {
         PrefacedChannel(Channel parent, SocketChannel channel, byte[] start) {
             super(parent, channel);
             this.start = start;
+        }
+
+        /** Closes the socket directly, bypassing the handlers and discarding unsent data. */
+        void abortAfterGracePeriod() {
+            try {
+                var unused = eventLoop()
+                        .schedule(() -> unsafe().close(voidPromise()), CLOSE_GRACE_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (RejectedExecutionException e) {
+                LOG.debug("the event loop has stopped, and has closed its connections", e);
+            }
         }
 
         @Override
