@@ -12,6 +12,7 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.wire.SnapshotFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -290,6 +292,43 @@ class BadSnapshotsIT extends FilesFixture {
     @Test
     @DisplayName("Row 25: an incomplete snapshot is not ignored if the log has been purged beyond the previous one")
     void aGapAfterTheLastUsableSnapshotIsRefused() throws IOException {
+        long older = corruptNewestSnapshotAfterPurge();
+
+        refuses(alone(10), "the entries from " + (older + 1), "are missing");
+    }
+
+    @Test
+    @DisplayName("Row 25: nor is the log after such a gap dropped as unsynced, if the synced index is outdated")
+    void aGapIsRefusedDespiteAnOutdatedSyncedIndex() throws IOException {
+        long older = corruptNewestSnapshotAfterPurge();
+        for (Path segment : files(directory(), "log_")) {
+            if (!segment.getFileName().toString().startsWith("log_inprogress_")) {
+                Files.delete(segment);
+            }
+        }
+        CRC32C checksum = new CRC32C();
+        checksum.update(new byte[Long.BYTES]);
+        Files.write(
+                only(directory(), "current").resolve("raft-synced"),
+                ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+                        .putLong(0)
+                        .putInt((int) checksum.getValue())
+                        .array());
+
+        refuses(alone(10), "the entries from " + (older + 1), "are missing");
+    }
+
+    @Test
+    @DisplayName("Row 25: an incomplete snapshot is not ignored if there is no log")
+    void anOlderSnapshotWithoutALogIsRefused() throws IOException {
+        long older = corruptNewestSnapshotAfterPurge();
+        LogFiles.delete(only(directory(), "current"));
+
+        refuses(alone(10), "the entries from " + (older + 1), "are missing");
+    }
+
+    /** Leaves a corrupt snapshot without checksum file, and an intact one that the log no longer reaches. Returns the latter's index. */
+    private long corruptNewestSnapshotAfterPurge() throws IOException {
         Path saved = temporary.resolve("saved");
         String large = "x".repeat(500_000);
         stopped(alone(50));
@@ -307,8 +346,7 @@ class BadSnapshotsIT extends FilesFixture {
         Files.write(saved.resolve(newest.getFileName()), Damage.FLIPPED.of(Files.readAllBytes(newest)));
         Directories.delete(newest.getParent());
         Files.move(saved, newest.getParent());
-
-        refuses(alone(10), "the entries from " + (older + 1), "are missing");
+        return older;
     }
 
     private Path newestSnapshot() throws IOException {

@@ -154,6 +154,9 @@ public final class StartupChecks {
                 throw new CorruptDataException(
                         "the vote file " + vote + " is missing; without it this member could vote twice in one term");
             }
+            if (newest != null) {
+                refuseIncompleteFallback(current, snapshots, newest, hasLog);
+            }
             if (Files.exists(vote)) {
                 refuseUnreadableVote(vote);
                 new RaftConfigFileGuard(current).restore(LogFiles.first(current, newest == null ? -1 : newest.index()));
@@ -180,6 +183,17 @@ public final class StartupChecks {
             throw startException(settings, directory, e);
         } catch (IOException e) {
             throw unreadable(directory, e);
+        }
+    }
+
+    /** Ratis skips a corrupt snapshot that has no checksum file. The older one is usable only if the log continues it. */
+    private static void refuseIncompleteFallback(Path current, Path snapshots, SnapshotFile loaded, boolean hasLog)
+            throws IOException {
+        SnapshotFile skipped = SnapshotFile.newest(SnapshotFile.list(snapshots));
+        long next = loaded.index() + 1;
+        if (skipped != null && skipped.index() >= next && (!hasLog || LogFiles.first(current, loaded.index()) > next)) {
+            throw new CorruptDataException("the snapshot " + skipped.file() + " is corrupt, and the entries from "
+                    + next + ", which follow the older snapshot, are missing");
         }
     }
 
