@@ -200,6 +200,8 @@ public final class RatisMember implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             backlog.remove(bytes);
             return CompletableFuture.failedFuture(e);
+        } finally {
+            message.markSubmitted();
         }
         stateMachine.commits().appended();
         return result;
@@ -386,8 +388,9 @@ public final class RatisMember implements AutoCloseable {
         return server.getLifeCycleState() == LifeCycle.State.RUNNING && (info == null || info.isAlive());
     }
 
+    /** Synchronized, because Ratis lets a second caller return early, and gRPC hangs if the port closes before the server. */
     @Override
-    public void close() {
+    public synchronized void close() {
         close(server);
         closePort(links);
     }

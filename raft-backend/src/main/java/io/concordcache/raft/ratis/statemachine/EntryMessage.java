@@ -13,6 +13,7 @@ public final class EntryMessage implements Message {
     private final LogEntry entry;
     private final ByteString content;
     private final CompletableFuture<AppendResult> caller;
+    private final CompletableFuture<Void> submitted = new CompletableFuture<>();
 
     /** @param caller completed with the entry's result */
     public EntryMessage(LogEntry entry, CompletableFuture<AppendResult> caller) {
@@ -27,6 +28,15 @@ public final class EntryMessage implements Message {
 
     CompletableFuture<AppendResult> caller() {
         return caller;
+    }
+
+    /** Call when the submission to Ratis has returned or thrown; see {@link ReplyBarrier}. */
+    public void markSubmitted() {
+        submitted.complete(null);
+    }
+
+    CompletableFuture<Void> submitted() {
+        return submitted;
     }
 
     @Override

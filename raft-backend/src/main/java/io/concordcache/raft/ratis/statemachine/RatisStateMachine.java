@@ -115,8 +115,6 @@ public final class RatisStateMachine extends BaseStateMachine {
     }
 
     private static final Logger LOG = Log.of(RatisStateMachine.class);
-    /** Ratis requires a reply for each entry, but callers get their results elsewhere. */
-    private static final CompletableFuture<Message> FOLLOWED = CompletableFuture.completedFuture(Message.EMPTY);
 
     private final LogObserver watch;
     private volatile Listener listener;
@@ -131,6 +129,7 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     private final ReadLeases leases;
     private final CommitCoordinator commits;
+    private final ReplyBarrier replies = new ReplyBarrier();
     private final boolean alone;
     private final Durability durability;
     private final Duration operationTimeout;
@@ -592,6 +591,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     /** On the leader: called in log order. */
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) {
+        replies.appending(Objects.requireNonNull(transaction.getClientRequest()));
         Object context = transaction.getStateMachineContext();
         if (context instanceof DecodedEntryCache.Written written) {
             var unused = forecast.next(written.entry(), state().lastStamp());
@@ -604,8 +604,9 @@ public final class RatisStateMachine extends BaseStateMachine {
     /** Called by Ratis' updater, usually after the entry was already applied. */
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-        components().applier().follow(Objects.requireNonNull(transaction.getLogEntry()));
-        return FOLLOWED;
+        LogEntryProto entry = Objects.requireNonNull(transaction.getLogEntry());
+        components().applier().follow(entry);
+        return replies.reply(entry);
     }
 
     private Runnable apply(LogEntryProto proto) {
