@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -322,8 +323,11 @@ class BadSnapshotsIT extends FilesFixture {
     @DisplayName("Row 25: an incomplete snapshot is not ignored if there is no log")
     void anOlderSnapshotWithoutALogIsRefused() throws IOException {
         long older = corruptNewestSnapshotAfterPurge();
-        LogFiles.delete(only(directory(), "current"));
+        Path current = only(directory(), "current");
+        LogFiles.delete(current);
+        refuses(alone(10), "the entries from " + (older + 1), "are missing");
 
+        Files.createFile(current.resolve("log_inprogress_" + (older + 1)));
         refuses(alone(10), "the entries from " + (older + 1), "are missing");
     }
 
@@ -337,7 +341,7 @@ class BadSnapshotsIT extends FilesFixture {
         copy(only(directory(), "sm"), saved);
         try (MemberStore store = MemberStore.start(alone(10))) {
             long cache = Objects.requireNonNull(store.cache("c")).id();
-            await().atMost(PATIENCE).until(() -> {
+            await().atMost(PATIENCE).ignoreException(NoSuchFileException.class).until(() -> {
                 TextCache.put(store, cache, "large", large);
                 return LogFiles.first(only(directory(), "current"), -1) > older + 1;
             });

@@ -154,8 +154,8 @@ public final class StartupChecks {
                 throw new CorruptDataException(
                         "the vote file " + vote + " is missing; without it this member could vote twice in one term");
             }
-            if (newest != null) {
-                refuseIncompleteFallback(current, snapshots, newest, hasLog);
+            if (newest != null && (!hasLog || LogFiles.first(current, newest.index()) > newest.index() + 1)) {
+                refuseSkippedSnapshot(snapshots, newest); // before the log is dropped as unsynced
             }
             if (Files.exists(vote)) {
                 refuseUnreadableVote(vote);
@@ -174,7 +174,7 @@ public final class StartupChecks {
             }
             refuseOtherKind(settings, directory, members);
             if (hasLog) {
-                checkLog(settings, current, newest);
+                checkLog(settings, current, snapshots, newest);
             }
         } catch (InvalidProtocolBufferException e) {
             throw startException(
@@ -186,14 +186,12 @@ public final class StartupChecks {
         }
     }
 
-    /** Ratis skips a corrupt snapshot that has no checksum file. The older one is usable only if the log continues it. */
-    private static void refuseIncompleteFallback(Path current, Path snapshots, SnapshotFile loaded, boolean hasLog)
-            throws IOException {
+    /** Ratis skips a corrupt snapshot that has no checksum file. Call if no log entry follows the one that it loads instead. */
+    private static void refuseSkippedSnapshot(Path snapshots, SnapshotFile loaded) throws IOException {
         SnapshotFile skipped = SnapshotFile.newest(SnapshotFile.list(snapshots));
-        long next = loaded.index() + 1;
-        if (skipped != null && skipped.index() >= next && (!hasLog || LogFiles.first(current, loaded.index()) > next)) {
+        if (skipped != null && skipped.index() > loaded.index()) {
             throw new CorruptDataException("the snapshot " + skipped.file() + " is corrupt, and the entries from "
-                    + next + ", which follow the older snapshot, are missing");
+                    + (loaded.index() + 1) + ", which follow the older snapshot, are missing");
         }
     }
 
@@ -255,9 +253,12 @@ public final class StartupChecks {
      * Deletes a log that ends before the snapshot, which a power loss can cause. The leader would alternate between the
      * entries after the log and those after the snapshot, and Ratis 3.3.0 would accept neither.
      */
-    private static void checkLog(MemberSettings settings, Path current, @Nullable SnapshotFile newest)
+    private static void checkLog(MemberSettings settings, Path current, Path snapshots, @Nullable SnapshotFile newest)
             throws IOException {
         long last = LogFiles.check(current, newest == null ? -1 : newest.index());
+        if (newest != null && last < 0) {
+            refuseSkippedSnapshot(snapshots, newest);
+        }
         if (newest != null && last < newest.index() && SnapshotFile.isIntact(newest.file(), settings.clusterName())) {
             LOG.warn(
                     "the log in {} ends at index {}, before the snapshot at {}; deleting the log",
