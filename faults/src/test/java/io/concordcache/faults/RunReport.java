@@ -185,7 +185,7 @@ record RunReport(
         return String.format(
                 Locale.ROOT,
                 "%d faults of %d kinds, %s operations (%.2f %% of unknown outcome), %s key groups checked, %s transactions"
-                        + " and %s reads by Hibernate, %d of them stale, recovery p50 %,d ms, p99 %,d ms, max %,d ms, %d leader changes, %d snapshots installed, %d anomalies",
+                        + " and %s reads by Hibernate, %d of them stale, recovery p50 %,d ms, max %,d ms, %d leader changes, %d snapshots installed, %d anomalies",
                 faults.size(),
                 faults.stream().map(Injected::kind).distinct().count(),
                 ReportText.count(operations.all()),
@@ -195,7 +195,6 @@ record RunReport(
                 ReportText.count(transactions.reads()),
                 transactions.stale(),
                 percentile(recovery, 0.5),
-                percentile(recovery, 0.99),
                 percentile(recovery, 1),
                 leaderChanges,
                 snapshots,
@@ -228,7 +227,7 @@ record RunReport(
         text.append(
                 "\n## Faults by kind\n\nRecovery, in milliseconds: from the end of the fault until every process has"
                         + " answered a linearizable read.\n\n");
-        text.append("| fault | description | count | recovery p50 | p99 | max |\n|---|---|--:|--:|--:|--:|\n");
+        text.append("| fault | description | count | recovery p50 | max |\n|---|---|--:|--:|--:|\n");
         byKind().forEach((kind, of) -> {
             long[] recovery = recoveries(of);
             text.append("| `")
@@ -240,10 +239,7 @@ record RunReport(
                     .append(" | ")
                     .append(percentile(recovery, 0.5))
                     .append(" | ");
-            text.append(percentile(recovery, 0.99))
-                    .append(" | ")
-                    .append(percentile(recovery, 1))
-                    .append(" |\n");
+            text.append(percentile(recovery, 1)).append(" |\n");
         });
         long[] all = recoveries(faults);
         text.append("| all | | ")
@@ -251,10 +247,7 @@ record RunReport(
                 .append(" | ")
                 .append(percentile(all, 0.5))
                 .append(" | ");
-        text.append(percentile(all, 0.99))
-                .append(" | ")
-                .append(percentile(all, 1))
-                .append(" |\n");
+        text.append(percentile(all, 1)).append(" |\n");
         if (!growth.isEmpty()) {
             text.append(
                     "\n## Resource growth\n\n| process | resource | samples | first | last | per hour | in the second half |\n"

@@ -55,10 +55,10 @@ class RunReportTest {
                 .contains("100 faults of 2 kinds")
                 .contains("1,075 operations")
                 .contains("60 transactions and 900 reads by Hibernate, 0 of them stale")
-                .contains("p50 51 ms, p99 100 ms, max 100 ms")
+                .contains("p50 51 ms, max 100 ms")
                 .contains("0 anomalies");
         assertThat(report(7).markdown())
-                .contains("| `kill-leader` | kill -9 of the leader | 50 | 52 | 100 | 100 |")
+                .contains("| `kill-leader` | kill -9 of the leader | 50 | 52 | 100 |\n")
                 .contains("Passed");
     }
 

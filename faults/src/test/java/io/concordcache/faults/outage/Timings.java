@@ -9,6 +9,8 @@ import org.HdrHistogram.Histogram;
 /** Durations and their percentiles. Thread-safe. */
 final class Timings {
     private static final int DIGITS = 3;
+    /** Leaves ten samples above the 99th percentile. */
+    private static final int MIN_SAMPLES_FOR_P99 = 1_000;
 
     private final Histogram nanos = new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(10), DIGITS);
 
@@ -28,9 +30,9 @@ final class Timings {
     public String toString() {
         return String.format(
                 Locale.ROOT,
-                "median %8.3f ms   p99 %8.3f ms   max %8.3f ms   %,10d calls",
+                "median %8.3f ms   %15s   max %8.3f ms   %,10d calls",
                 millis(50),
-                millis(99),
+                count() < MIN_SAMPLES_FOR_P99 ? "" : String.format(Locale.ROOT, "p99 %8.3f ms", millis(99)),
                 millis(100),
                 count());
     }
