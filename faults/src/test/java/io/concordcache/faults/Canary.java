@@ -13,95 +13,81 @@ import java.util.stream.Collectors;
 import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.ClassWriter;
+import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
  * A deliberate bug that the checks must detect. An agent removes a safeguard from the product: it stubs out methods
- * (which then return true, null or {@code Long.MAX_VALUE}), or removes single calls and field writes.
+ * (which then return true, null or {@code Long.MAX_VALUE}), removes single calls and field writes, or makes a method
+ * ignore I/O errors.
  */
 public enum Canary {
-    NONE(Map.of(), List.of()),
+    NONE(Map.of(), CanaryScenario.noFault(ReadLeaseOption.SHORT)),
     /** Linearizable reads are served from the replica even without a lease. */
     PLAIN_READS(
             Map.of(
                     "io/concordcache/raft/lease/ReadLeases",
                     List.of("mayRead", "mayReadAll", "isSettled", "areSettled")),
-            List.of(Fault.Kind.CUT_FOLLOWER, Fault.Kind.CUT_IN, Fault.Kind.STOP_FOLLOWER, Fault.Kind.CUT_LEADER)),
+            CanaryScenario.memberFault(Fault.Kind.CUT_FOLLOWER, ReadLeaseOption.SHORT)),
     /** Retried requests are applied twice. */
     NO_DEDUP(
             Map.of("io/concordcache/raft/core/Session", List.of("recall")),
-            List.of(
-                    Fault.Kind.STOP_LEADER,
-                    Fault.Kind.CUT_OUT,
-                    Fault.Kind.CUT_LEADER,
-                    Fault.Kind.LOSS,
-                    Fault.Kind.KILL_LEADER)),
+            CanaryScenario.clientFault(Fault.Kind.CUT_IN, ReadLeaseOption.OFF)),
     /** Changes do not invalidate clients' near-cache entries. */
     SKIP_INVALIDATION(
             Map.of("io/concordcache/raft/near/BoundedStalenessCache", List.of("changed")),
-            List.of(Fault.Kind.CUT_CLIENT, Fault.Kind.TRANSFER)),
+            CanaryScenario.noFault(ReadLeaseOption.LONG)),
     /** A client serves linearizable reads from invalidated near-cache entries. */
     IGNORED_DROPS(
             Map.of("io/concordcache/raft/lease/LeasedNearCache", List.of("drop")),
-            List.of(Fault.Kind.CUT_CLIENT, Fault.Kind.TRANSFER)),
+            CanaryScenario.noFault(ReadLeaseOption.LONG)),
     /** A member acknowledges a log entry before its clients have invalidated the affected keys. */
     EARLY_CONFIRM(
             Map.of("io/concordcache/raft/lease/SubLeases", List.of("confirmed")),
-            List.of(Fault.Kind.CUT_CLIENT, Fault.Kind.TRANSFER)),
-    /** A write is acknowledged before all lease holders have it. */
+            CanaryScenario.clientFault(Fault.Kind.CUT_CLIENT, ReadLeaseOption.LONG)),
+    /** A write is acknowledged before all lease holders have it: the leader skips its loop over them. */
     NO_LEASE_WAIT(
-            Map.of("io/concordcache/raft/ratis/replication/FollowerTracker", List.of("matching")),
-            List.of(Fault.Kind.CUT_FOLLOWER, Fault.Kind.CUT_IN, Fault.Kind.STOP_FOLLOWER, Fault.Kind.SLOW)),
-    /** A follower acknowledges entries whose write is pending or has failed. */
+            Map.of("io/concordcache/raft/lease/ReadLeases", List.of("stabilize/hasNext")),
+            CanaryScenario.memberFault(Fault.Kind.CUT_FOLLOWER, ReadLeaseOption.LONG)),
+    /** A follower acknowledges entries whose write has failed. */
     EARLY_ANSWER(
-            Map.of(
-                    "io/concordcache/raft/ratis/transport/FollowerAckGuard",
-                    List.of("append/settled"),
-                    "io/concordcache/raft/ratis/transport/FollowerAckGuard$RatisServer",
-                    List.of("hasWritten")),
-            List.of(Fault.Kind.AWAY_AND_DISK, Fault.Kind.AWAY_AND_STALL)),
-    /** A member keeps serving lease reads from its old state while it installs a snapshot. */
-    LOAD_UNDER_LEASE(
-            Map.of("io/concordcache/raft/ratis/statemachine/RatisStateMachine", List.of("pause/revoke")),
-            List.of(Fault.Kind.SNAPSHOT_UNDER_LEASE),
-            ReadLeaseOption.LONG),
+            Map.of("io/concordcache/raft/ratis/log/LogFile", List.of("append/IOException")),
+            CanaryScenario.memberFault(Fault.Kind.AWAY_AND_DISK, ReadLeaseOption.OFF)),
+    /** A lease holder keeps serving its old state after it has acknowledged newer writes. */
+    APPEND_UNDER_LEASE(
+            Map.of("io/concordcache/raft/lease/ReadLeases", List.of("appending")),
+            CanaryScenario.memberFault(Fault.Kind.DELAY, ReadLeaseOption.LONG)),
     /** A shard accepts writes to slots whose entries are being copied to another shard. */
     IGNORED_FREEZE(
             Map.of("io/concordcache/raft/core/Partition", List.of("acceptsWrite/isFrozenAt")),
-            List.of(Fault.Kind.STOP_COORDINATOR, Fault.Kind.CUT_SHARD));
+            CanaryScenario.slotMove());
 
     private final Map<String, List<String>> guards;
-    private final List<Fault.Kind> faults;
-    private final ReadLeaseOption lease;
+    private final CanaryScenario scenario;
 
-    Canary(Map<String, List<String>> guards, List<Fault.Kind> faults) {
-        this(guards, faults, ReadLeaseOption.SHORT);
-    }
-
-    Canary(Map<String, List<String>> guards, List<Fault.Kind> faults, ReadLeaseOption lease) {
+    Canary(Map<String, List<String>> guards, CanaryScenario scenario) {
         this.guards = guards;
-        this.faults = faults;
-        this.lease = lease;
+        this.scenario = scenario;
     }
 
     /**
      * Returns the methods to stub out, by class. {@code METHOD/NAME} removes only the calls to the method NAME, or
      * the writes to the field NAME, within METHOD. A removed call of a boolean method yields false.
+     * {@code METHOD/IOException} makes a void method return instead of throwing that exception.
      */
     Map<String, List<String>> guards() {
         return guards;
     }
 
-    /** Returns the faults that expose this bug. */
-    List<Fault.Kind> faults() {
-        return faults;
+    /** Returns the scenario that exposes this bug. */
+    CanaryScenario scenario() {
+        return scenario;
     }
 
-    /** Returns the default read lease for this canary. */
-    ReadLeaseOption lease() {
-        return lease;
+    static List<Canary> all() {
+        return Arrays.stream(values()).filter(each -> each != NONE).toList();
     }
 
     static Canary parse(String text) {
@@ -157,11 +143,12 @@ public enum Canary {
         return writer.toByteArray();
     }
 
-    /** Removes single calls and field writes from a method. */
+    /** Removes single calls, field writes or I/O errors from a method. */
     private static final class InstructionRemover extends MethodVisitor {
         private final String method;
         private final List<String> guards;
         private final Set<String> seen;
+        private final Label start = new Label();
 
         InstructionRemover(MethodVisitor to, String method, List<String> guards, Set<String> seen) {
             super(Opcodes.ASM9, to);
@@ -181,6 +168,25 @@ public enum Canary {
 
         private void drop(Type type) {
             visitInsn(type.getSize() == 2 ? Opcodes.POP2 : Opcodes.POP);
+        }
+
+        @Override
+        public void visitCode() {
+            super.visitCode();
+            visitLabel(start);
+        }
+
+        @Override
+        public void visitMaxs(int stack, int locals) {
+            if (isLeftOut("IOException")) {
+                String exception = "java/io/IOException";
+                Label handler = new Label();
+                visitTryCatchBlock(start, handler, handler, exception);
+                visitLabel(handler);
+                visitFrame(Opcodes.F_FULL, 0, new Object[0], 1, new Object[] {exception});
+                visitInsn(Opcodes.RETURN);
+            }
+            super.visitMaxs(stack, locals);
         }
 
         @Override

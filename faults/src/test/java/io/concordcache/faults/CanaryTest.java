@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.lease.ReadLeases;
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,10 @@ class CanaryTest {
             throw new IllegalStateException("no");
         }
 
+        public void write() throws IOException {
+            throw new IOException("disk failure");
+        }
+
         public int other() {
             return 7;
         }
@@ -76,7 +81,7 @@ class CanaryTest {
     @Test
     void guardMethodsAreStubbedOut() throws Exception {
         byte[] without = Canary.without(
-                List.of("may", "upTo", "known", "check", "remember/forget", "remember/last"),
+                List.of("may", "upTo", "known", "check", "remember/forget", "remember/last", "write/IOException"),
                 content(Guarded.class.getName().replace('.', '/')));
         ClassLoader loader = new ClassLoader(getClass().getClassLoader()) {
             @Override
@@ -92,6 +97,7 @@ class CanaryTest {
         assertThat(changed.getMethod("upTo", long.class).invoke(guarded, 3L)).isEqualTo(Long.MAX_VALUE);
         assertThat(changed.getMethod("known", int.class).invoke(guarded, 3)).isNull();
         assertThat(changed.getMethod("check").invoke(guarded)).isNull();
+        assertThat(changed.getMethod("write").invoke(guarded)).isNull();
         assertThat(changed.getMethod("other").invoke(guarded)).isEqualTo(7);
         assertThat(changed.getMethod("remember", long.class).invoke(guarded, 3L))
                 .as("neither a call nor a field")

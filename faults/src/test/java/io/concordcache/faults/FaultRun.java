@@ -82,7 +82,6 @@ final class FaultRun {
             List<Fault.Kind> kinds,
             long longestMillis,
             long longestStopMillis,
-            Canary canary,
             ReadLeaseOption lease,
             boolean samples,
             int applications,
@@ -122,7 +121,7 @@ final class FaultRun {
                 settings.clients,
                 settings.applications == 0 ? 0 : settings.applications + 1,
                 settings.seed,
-                settings.canary,
+                Canary.NONE,
                 base);
         if (settings.kinds.stream().anyMatch(Fault.Kind::isLong)) {
             nodes.heap(HEAP_OF_LARGE_VALUES_MEGABYTES);

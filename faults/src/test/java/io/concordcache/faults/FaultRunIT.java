@@ -35,7 +35,6 @@ class FaultRunIT {
                         RunMode.QUICK.kinds(),
                         RunMode.QUICK.longestMillis(),
                         RunMode.QUICK.longestStopMillis(),
-                        Canary.NONE,
                         ReadLeaseOption.SHORT,
                         false,
                         2,

@@ -19,7 +19,8 @@ final class Main {
     private static final int MOST_PARTS = 24;
     private static final int RATE = 2_400;
     private static final int SHARDS_RATE = 6_000;
-    private static final long CANARY_SECONDS = 240;
+    private static final long CANARY_SECONDS = 120;
+    private static final long CONTROL_SECONDS = 10;
 
     private RunMode mode = RunMode.QUICK;
     private boolean merges;
@@ -28,7 +29,8 @@ final class Main {
     private @Nullable Long seconds;
     private @Nullable Integer rate;
     private @Nullable List<Fault.Kind> kinds;
-    private Canary canary = Canary.NONE;
+    private List<Canary> canaries = List.of();
+    private boolean isControl;
     private @Nullable ReadLeaseOption lease;
     private @Nullable Path output;
     private final List<Path> others = new ArrayList<>();
@@ -54,7 +56,7 @@ final class Main {
         if (merges) {
             return merge();
         }
-        return canary == Canary.NONE ? parts() : canary();
+        return canaries.isEmpty() ? parts() : runCanaries();
     }
 
     /** @throws IllegalArgumentException if an option is unknown, or options conflict */
@@ -74,7 +76,16 @@ final class Main {
                     kinds = Arrays.stream(value(word, words).split(","))
                             .map(Fault.Kind::parse)
                             .toList();
-                case "--canary" -> canary = Canary.parse(value(word, words));
+                case "--canary" -> {
+                    String name = value(word, words);
+                    canaries = switch (name) {
+                        case "all" -> Canary.all();
+                        case "none" -> List.of();
+                        case "load-under-lease" -> List.of(Canary.APPEND_UNDER_LEASE); // its predecessor in 0.3.0
+                        default -> List.of(Canary.parse(name));
+                    };
+                }
+                case "--control" -> isControl = true;
                 case "--read-lease" -> lease = ReadLeaseOption.parse(value(word, words));
                 case "--output" -> output = Path.of(value(word, words));
                 default -> {
@@ -92,13 +103,24 @@ final class Main {
             throw new IllegalArgumentException("--rate and --seconds must be positive");
         }
         checkShardOptions();
+        checkCanaryOptions();
         if (merges == others.isEmpty()) {
             throw new IllegalArgumentException("--merge takes the directories of two or more parts");
         }
     }
 
+    private void checkCanaryOptions() {
+        if (isControl && canaries.isEmpty()) {
+            throw new IllegalArgumentException("--control needs --canary");
+        }
+        if (!canaries.isEmpty() && (members != 3 || rate != null || kinds != null || lease != null)) {
+            System.err.println("faults/run: a canary has its own scenario, and ignores --members, --rate, --kinds"
+                    + " and --read-lease");
+        }
+    }
+
     private void checkShardOptions() {
-        List<Fault.Kind> asked = kinds == null ? canary.faults() : kinds;
+        List<Fault.Kind> asked = kinds == null ? List.of() : kinds;
         for (Fault.Kind kind : asked) {
             if (mode == RunMode.SHARDS ? !mode.kinds().contains(kind) : kind.needsShards()) {
                 throw new IllegalArgumentException("the fault " + kind.text()
@@ -125,14 +147,12 @@ final class Main {
 
     private Path output() {
         Path root = Path.of(System.getProperty("faults.output", "target/faults"));
-        return output != null ? output : root.resolve(ReportText.lower(canary == Canary.NONE ? mode : canary));
+        String name = canaries.isEmpty() ? ReportText.lower(mode) : isControl ? "control" : "canary";
+        return output != null ? output : root.resolve(name);
     }
 
     private FaultRun.Settings settings(long ofSeed, FaultRun.Amount amount, List<Fault.Kind> of, Path to) {
         StringBuilder repeat = new StringBuilder("faults/run --").append(ReportText.lower(mode));
-        if (canary != Canary.NONE) {
-            repeat.append(" --canary ").append(ReportText.lower(canary));
-        }
         if (members != 3) {
             repeat.append(" --members ").append(members);
         }
@@ -145,8 +165,7 @@ final class Main {
                             ",", kinds.stream().map(Fault.Kind::text).toList()));
         }
         boolean sharded = mode == RunMode.SHARDS;
-        ReadLeaseOption leased =
-                lease != null ? lease : canary == Canary.NONE && !sharded ? ReadLeaseOption.of(ofSeed) : canary.lease();
+        ReadLeaseOption leased = lease != null ? lease : sharded ? ReadLeaseOption.SHORT : ReadLeaseOption.of(ofSeed);
         repeat.append(" --read-lease ").append(leased.text());
         if (mode == RunMode.NIGHTLY || seconds != null) {
             repeat.append(" --seconds ").append(amount.seconds()); // one part
@@ -161,10 +180,9 @@ final class Main {
                 of,
                 mode.longestMillis(),
                 mode.longestStopMillis(),
-                canary,
                 leased,
                 mode == RunMode.SOAK,
-                mode == RunMode.SOAK || sharded || canary != Canary.NONE ? 0 : APPLICATIONS,
+                mode == RunMode.SOAK || sharded ? 0 : APPLICATIONS,
                 to,
                 repeat.toString());
     }
@@ -261,13 +279,28 @@ final class Main {
         return ended(all);
     }
 
-    private int canary() throws IOException {
-        FaultRun.Amount amount = FaultRun.Amount.ofSeconds(seconds == null ? CANARY_SECONDS : seconds);
-        List<Fault.Kind> of = kinds == null ? canary.faults() : kinds;
-        RunReport report = FaultRun.of(settings(firstSeed(), amount, of, output()), System.out);
-        boolean found = report.anomalies().stream().anyMatch(each -> each.kind().equals("violation"));
-        System.out.println((found ? "found: " : "NOT FOUND: ") + ReportText.lower(canary) + ", " + report.summary()
-                + "; repeat with " + report.repeat());
-        return found ? 0 : 1;
+    private int runCanaries() throws IOException {
+        long ofSeed = firstSeed();
+        long limit = seconds != null ? seconds : isControl ? CONTROL_SECONDS : CANARY_SECONDS;
+        CanaryRun.Outcome expected = isControl ? CanaryRun.Outcome.NOTHING_FOUND : CanaryRun.Outcome.CAUGHT;
+        String row = "%-20s %-14s %8s %10s %7s%n";
+        StringBuilder table = new StringBuilder(row.formatted("canary", "result", "attempts", "operations", "seconds"));
+        boolean passed = true;
+        for (Canary canary : canaries) {
+            String name = ReportText.lower(canary);
+            System.out.println("faults/run --canary " + name + (isControl ? " --control" : "") + " --seed " + ofSeed);
+            CanaryRun run =
+                    new CanaryRun(canary.scenario(), isControl ? Canary.NONE : canary, ofSeed, output().resolve(name));
+            CanaryRun.Result result = run.run(limit, System.out);
+            passed &= result.outcome() == expected;
+            table.append(row.formatted(
+                    name,
+                    ReportText.lower(result.outcome()),
+                    result.attempts(),
+                    ReportText.count(result.operations()),
+                    result.seconds()));
+        }
+        System.out.printf("%n%s%n%s; logs and evidence in %s%n", table, passed ? "passed" : "FAILED", output());
+        return passed ? 0 : 1;
     }
 }

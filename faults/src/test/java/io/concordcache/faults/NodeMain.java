@@ -73,7 +73,7 @@ final class NodeMain {
      * @param session the prefix of its workers' names, unique for each start
      * @param directory for a member's log and snapshots
      * @param processes the number of processes that share the keys
-     * @param settings additional settings of a member
+     * @param settings additional settings
      */
     record Arguments(
             String role,
@@ -127,6 +127,9 @@ final class NodeMain {
     /** Numbers the one-off workers. */
     private final AtomicInteger singles = new AtomicInteger();
 
+    /** Numbers the other workers. Written values include the number, so it is never reused. */
+    private final AtomicInteger started = new AtomicInteger();
+
     private final Map<String, Long> unwatched = new ConcurrentHashMap<>();
     private final List<Worker> workers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
@@ -176,8 +179,8 @@ final class NodeMain {
             properties.put("directory", a.directory.toString());
             properties.put("plaintext", "allowed"); // the network is isolated
             properties.put("snapshot.entries", SNAPSHOT_ENTRIES);
-            properties.putAll(a.settings);
         }
+        properties.putAll(a.settings);
         return Caching.getCachingProvider(ConcordCachingProvider.class.getName())
                 .getCacheManager(URI.create(uri), NodeMain.class.getClassLoader(), properties);
     }
@@ -252,7 +255,8 @@ final class NodeMain {
     private Worker worker(String session, long pauseNanos, OperationMix.Profile profile) {
         Worker.Context place =
                 new Worker.Context(caches, keys, arguments.role.equals("client"), arguments.journals, pauseNanos);
-        return new Worker(session, place, new OperationMix(arguments.seed + session.hashCode(), profile));
+        return new Worker(
+                session, place, new OperationMix(arguments.seed + session.hashCode(), profile, started.get()));
     }
 
     /** Runs a task on a one-off worker. */
@@ -267,7 +271,7 @@ final class NodeMain {
 
     private synchronized String load(int count, long pauseNanos, OperationMix.Profile profile) {
         for (int i = 1; i <= count; i++) {
-            String session = arguments.session + "w" + (workers.size() + 1);
+            String session = arguments.session + "w" + started.incrementAndGet();
             Worker worker = worker(session, pauseNanos, profile);
             Thread thread = new Thread(worker, session);
             workers.add(worker);

@@ -221,7 +221,7 @@ final class NodeProcesses implements AutoCloseable {
         }
     }
 
-    /** Sets a member's setting for later starts. */
+    /** Sets a process's setting for later starts. */
     void set(String id, String setting, String value) {
         settings.computeIfAbsent(id, unused -> new ConcurrentHashMap<>()).put(setting, value);
     }

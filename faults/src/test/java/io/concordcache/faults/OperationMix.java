@@ -40,7 +40,11 @@ final class OperationMix {
         ORDINARY,
         /** All generations share a partitioned cache, so it is never cleared. */
         PARTITIONED,
-        LEASED_READS
+        LEASED_READS,
+        /** Each worker reads one key, so that a blocked read does not stop the reads of other keys. */
+        ONE_KEY_READS,
+        /** Writes to the keys of {@link #ONE_KEY_READS}. The old value in each response reveals a lost write. */
+        SWAPS
     }
 
     /** An operation and its relative frequency. */
@@ -63,6 +67,7 @@ final class OperationMix {
         CLEAR(Group.MANY, 1),
         NEAR_GET(Group.NEAR, 25),
         NEAR_PUT(Group.NEAR, 3),
+        NEAR_GET_AND_PUT(Group.NEAR, 0),
         /** A linearizable read through the near cache that a process's workers share. */
         LEASED_GET(Group.NEAR, 0),
         JCACHE_GET(Group.JCACHE, 25),
@@ -105,12 +110,15 @@ final class OperationMix {
     private final Random random;
     private final int weights;
     private final Profile profile;
+    private final int worker;
 
     OperationMix(long seed) {
-        this(seed, Profile.ORDINARY);
+        this(seed, Profile.ORDINARY, 0);
     }
 
-    OperationMix(long seed, Profile profile) {
+    /** @param worker the number of the worker in its process */
+    OperationMix(long seed, Profile profile, int worker) {
+        this.worker = worker;
         this.profile = profile;
         random = new Random(seed);
         int sum = 0;
@@ -126,6 +134,8 @@ final class OperationMix {
             case PARTITIONED ->
                 action == Action.CLEAR ? 0 : action == Action.NEAR_PUT ? 3 * action.weight : action.weight;
             case LEASED_READS -> action == Action.LEASED_GET ? 1 : 0;
+            case ONE_KEY_READS -> action == Action.NEAR_GET ? 1 : 0;
+            case SWAPS -> action == Action.NEAR_GET_AND_PUT ? 1 : 0;
         };
     }
 
@@ -141,9 +151,10 @@ final class OperationMix {
             drawn -= weight(ACTIONS[i]);
             i++;
         }
+        int slots = ACTIONS[i].group.slots;
         return new Step(
                 ACTIONS[i],
-                random.nextInt(ACTIONS[i].group.slots),
+                profile == Profile.ONE_KEY_READS ? worker % slots : random.nextInt(slots),
                 random.nextLong(SHORTEST_TTL_MILLIS, LONGEST_TTL_MILLIS));
     }
 }

@@ -201,7 +201,8 @@ final class Worker implements Runnable {
                 case GET_EVENTUAL -> read(key, ReadLevel.EVENTUAL);
                 case PUT, NEAR_PUT -> put(key, Condition.ANY, Op.Kind.PUT, Command.Returning.NOTHING, 0);
                 case PUT_IF_ABSENT -> put(key, Condition.ABSENT, Op.Kind.PUT_IF_ABSENT, Command.Returning.NOTHING, 0);
-                case GET_AND_PUT -> put(key, Condition.ANY, Op.Kind.PUT, Command.Returning.VALUE_BEFORE, 0);
+                case GET_AND_PUT, NEAR_GET_AND_PUT ->
+                    put(key, Condition.ANY, Op.Kind.PUT, Command.Returning.VALUE_BEFORE, 0);
                 case REMOVE -> remove(key);
                 case INCREMENT -> increment(key);
                 case TTL_PUT -> put(key, Condition.ANY, Op.Kind.PUT, Command.Returning.NOTHING, step.ttlMillis());
