@@ -48,6 +48,7 @@
     <module>examples/spring</module>
     <module>examples/sessions</module>
     <module>benchmarks</module>
+    <module>tests/inventory</module>
   </modules>
 
   <properties>
@@ -889,7 +890,7 @@
             <quiet>true</quiet>
             <!-- all on the class path: the Ratis jars cannot be modules -->
             <legacyMode>true</legacyMode>
-            <skippedModules>concord-faults,concord-examples,concord-examples-spring,concord-examples-sessions,concord-tck,concord-benchmarks</skippedModules>
+            <skippedModules>concord-faults,concord-examples,concord-examples-spring,concord-examples-sessions,concord-tck,concord-benchmarks,concord-test-inventory</skippedModules>
             <sourceFileIncludes>${api.sources}</sourceFileIncludes>
           </configuration>
         </plugin>

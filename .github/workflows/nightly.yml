@@ -1,0 +1,37 @@
+name: nightly
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  all:
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    container: # the tests use Debian's packages, and create network namespaces and mounts
+      image: debian:bookworm
+      options: --privileged --init --shm-size=4g
+    steps:
+      - run: apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the upgrade tests build older releases
+      - run: git config --global --add safe.directory "$PWD"
+      - run: tests/prerequisites --packages all | xargs apt-get install -y -q --no-install-recommends
+      - run: tests/run all
+      - uses: actions/upload-artifact@v5
+        if: always()
+        with:
+          name: results
+          path: |
+            tests/target/all
+            */target/faults
+            faults/target/upgrade
