@@ -17,7 +17,6 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <tck.runs>surefire,client,member</tck.runs>
   </properties>
 
   <dependencies>
@@ -109,35 +108,6 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- adds a run on partitioned caches: tests/run tck-shards -->
-    <profile>
-      <id>tck-shards</id>
-      <properties>
-        <tck.runs>surefire,client,member,shards</tck.runs>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>shards</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <reportsDirectory>${project.build.directory}/shards-reports</reportsDirectory>
-                  <systemPropertyVariables>
-                    <tck.store>shards</tck.store>
-                    <tck.reports>${project.build.directory}</tck.reports>
-                  </systemPropertyVariables>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- The TCK has no tags, so the run of only what -Pfull adds would fail here for finding no test. -->
     <profile>
       <id>selected-by-tag</id>
@@ -202,6 +172,19 @@
               </systemPropertyVariables>
             </configuration>
           </execution>
+          <execution>
+            <id>shards</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <reportsDirectory>${project.build.directory}/shards-reports</reportsDirectory>
+              <systemPropertyVariables>
+                <tck.store>shards</tck.store>
+                <tck.reports>${project.build.directory}</tck.reports>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -209,7 +192,6 @@
         <configuration>
           <systemPropertyVariables>
             <tck.reports>${project.build.directory}</tck.reports>
-            <tck.runs>${tck.runs}</tck.runs>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -22,7 +22,6 @@ class FullStoreIT {
 
     @Test
     @Tag("slow")
-    @Tag("long")
     void onAMemberOfThree() throws Exception {
         check(SmallStores.Role.MEMBER);
     }

@@ -64,7 +64,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 @Tag("slow")
-@Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ShardAccessIT {
     private static final TestCa AUTHORITY = new TestCa("authority");

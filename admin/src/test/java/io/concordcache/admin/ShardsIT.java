@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Timeout;
 /** The admin ports of a cluster to which a shard is added, which then fails. The tests are the stages of this one scenario. */
 @Timeout(120)
 @Tag("slow")
-@Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ShardsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);

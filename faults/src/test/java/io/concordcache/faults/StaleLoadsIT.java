@@ -6,6 +6,7 @@ import io.concordcache.faults.loads.LoadPath;
 import io.concordcache.faults.loads.SharedVersionLedger;
 import io.concordcache.faults.loads.SharedVersionLedger.Count;
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.fuzz.SampleSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** No read returns a version older than one whose removal was acknowledged before the read began: see docs/faults.md. */
 @Tag("system")
-@Tag("long")
+@Tag("sampled")
 @Timeout(7_200)
 class StaleLoadsIT {
-    private static final long READS = Long.getLong("stale.reads", 1_000_000);
+    private static final long READS = SampleSize.of("stale.reads", 1_000_000);
     private static final long SEED = Long.getLong("stale.seed", System.nanoTime() & 0xffffff);
     private static final Duration LIMIT = Duration.ofHours(1);
     private static final Duration CANARY_LIMIT = Duration.ofMinutes(1);

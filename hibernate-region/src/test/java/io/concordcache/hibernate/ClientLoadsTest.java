@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which loads a client caches while another node changes the regions. */
 @Tag("slow")
-@Tag("long")
 class ClientLoadsTest {
     private static final int ITEMS = 5;
 

@@ -40,7 +40,6 @@ class FullStoreTest {
     }
 
     @Tag("slow")
-    @Tag("long")
     @ParameterizedTest
     @EnumSource(names = {"MEMBER", "CLIENT"})
     void inACluster(SmallStores.Role role) throws IOException, SQLException {

@@ -213,7 +213,6 @@ class RegionConfigurationTest {
     }
 
     @Tag("slow")
-    @Tag("long")
     @ParameterizedTest
     @EnumSource(names = {"MEMBER", "CLIENT"})
     void theTtlChangesWhileTheRegionIsInUse(SmallStores.Role role) throws IOException {

@@ -51,7 +51,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** JCache on two clients of three shards. */
 @Tag("slow")
-@Tag("long")
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PartitionedCacheTest {

@@ -49,7 +49,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * reported as ignored or refused, and never both. A server is observed through a client without settings, and by its own writes.
  */
 @Tag("slow")
-@Tag("long")
 @Timeout(120)
 class SettingEffectsTest {
     private static final ClassLoader LOADER = SettingEffectsTest.class.getClassLoader();

@@ -47,7 +47,6 @@ class FullStoreTest {
     }
 
     @Tag("slow")
-    @Tag("long")
     @ParameterizedTest
     @EnumSource
     void inACluster(Role role) throws IOException {

@@ -6,7 +6,6 @@ import javax.cache.spi.CachingProvider;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
-@Tag("long")
 class MemberFlagsTest extends ConcordFeatureProviderTest {
     @Override
     CacheManager connect(CachingProvider provider, String settings) throws IOException {

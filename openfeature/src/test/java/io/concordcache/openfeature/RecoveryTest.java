@@ -115,7 +115,6 @@ class RecoveryTest {
     }
 
     @Test
-    @Tag("long")
     void aClientServesTheNewestValuesInAnOutage() {
         ConcordCacheManager server = startServer();
         api.setProviderAndWait(new ConcordFeatureProvider(connect("")));

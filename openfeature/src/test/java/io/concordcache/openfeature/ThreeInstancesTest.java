@@ -119,7 +119,6 @@ class ThreeInstancesTest {
 
     @Test
     @Tag("slow")
-    @Tag("long")
     void aMemberServesTheNewestValuesInAnOutage() throws IOException {
         start("2s");
         Client client = client(managers.get(0));

@@ -61,7 +61,6 @@ class FullStoreCommandsTest {
 
     @Test
     @Tag("slow")
-    @Tag("long")
     void againstThreeServers() throws IOException {
         check(SmallStores.Role.MEMBER);
     }

@@ -44,7 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 @Tag("slow")
-@Tag("long")
 class TlsMappedPortIT {
     private static final TestCa AUTHORITY = new TestCa("authority");
     private static final String ADVERTISED = "localhost";

@@ -116,7 +116,6 @@ class CachedTypesTest {
     }
 
     @Tag("slow")
-    @Tag("long")
     @ParameterizedTest
     @EnumSource
     void inACluster(Role role) throws IOException {

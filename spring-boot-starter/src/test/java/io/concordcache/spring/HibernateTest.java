@@ -179,7 +179,6 @@ class HibernateTest {
     }
 
     @Tag("slow")
-    @Tag("long")
     @ParameterizedTest
     @EnumSource
     void anEntityWithAnUnloadedAssociationIsCachedInACluster(Role role) throws IOException {

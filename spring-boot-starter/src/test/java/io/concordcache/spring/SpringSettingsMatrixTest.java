@@ -63,7 +63,6 @@ class SpringSettingsMatrixTest {
 
     @TestFactory
     @Tag("slow")
-    @Tag("long")
     Stream<DynamicTest> noCellIsSilent() throws IOException {
         List<Cell> cells = new SettingsMatrix(directory).applicationCells();
         return Stream.of(

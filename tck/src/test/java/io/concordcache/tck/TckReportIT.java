@@ -15,7 +15,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -29,7 +28,7 @@ class TckReportIT {
     private static final Pattern EXCLUDED = Pattern.compile("===== EXCLUDING TEST '([^']+)'\\s*'([^']+)'");
 
     static List<String> runs() {
-        return List.of(System.getProperty("tck.runs").split(",", -1));
+        return List.of("surefire", "client", "member", "shards");
     }
 
     private static List<Path> reports(String run, String suffix) {
@@ -85,7 +84,6 @@ class TckReportIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "tck.runs", matches = ".*shards.*")
     void everyShardStoredEntries() {
         assertThat(read(REPORTS.resolve(TckShards.REPORT)).lines())
                 .hasSize(3)

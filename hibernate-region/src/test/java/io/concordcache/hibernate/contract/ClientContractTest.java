@@ -7,7 +7,6 @@ import org.junit.jupiter.api.TestClassOrder;
 
 /** Runs all contract tests on a client, with and without the query cache. */
 @Tag("slow")
-@Tag("long")
 @TestClassOrder(ClassOrderer.ClassName.class) // after a stateless session, removing a reference loads the entity
 class ClientContractTest {
     @Nested

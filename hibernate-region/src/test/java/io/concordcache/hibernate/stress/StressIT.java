@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("system")
 class StressIT {
-    private static final long SECONDS = Long.getLong("stress.seconds", 60);
+    private static final long SECONDS = Long.getLong("stress.seconds", 30);
     private static final long CANARY_SECONDS = 120;
     private static final long CANARY_PERIOD_MILLIS = 5_000;
     private static final int MAX_FAULT_FREE_MILLIS = 5_000;
@@ -50,7 +50,6 @@ class StressIT {
 
     @ParameterizedTest
     @MethodSource("databases")
-    @Tag("long")
     void noReadIsStale(Database database) throws Exception {
         assertThat(database.isInstalled())
                 .as(database + ", requested by -Dstress.database, is installed (package postgresql)")

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** The {@link AnnotationsContract} on Concord, with one store for all tests. The tests of the containers run it on Caffeine. */
 @Tag("slow")
-@Tag("long")
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ConcordAnnotationsContract extends AnnotationsContract {

@@ -133,7 +133,6 @@ class ConcordTest {
     }
 
     @Tag("slow")
-    @Tag("long")
     @ParameterizedTest
     @EnumSource
     void theReturnTypeCountsAsDeclaredInACluster(Role role) throws IOException {

@@ -102,7 +102,6 @@ class FullStoreTest {
     }
 
     @Tag("slow")
-    @Tag("long")
     @ParameterizedTest
     @EnumSource
     void inACluster(Role role) throws Exception {

@@ -210,7 +210,6 @@ class OutageTest {
     }
 
     @Test
-    @Tag("long")
     void aShardThatIsDownAffectsOnlyItsKeys() throws IOException {
         List<String> items = IntStream.range(0, 30).mapToObj(i -> "item" + i).toList();
         try (ShardedCluster cluster = ShardedCluster.start("b");

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of clusters with partitioned caches. */
 @Tag("slow")
-@Tag("long")
 class ShardedBackupIT {
     private static final int VERSION_OFFSET = 8;
     private static final List<Bytes> KEYS = IntStream.range(0, 3_000)

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Timeout;
 /** Clients that cannot use the advertised addresses: a firewall in front of each admits only members. */
 @Timeout(60)
 @Tag("slow")
-@Tag("long")
 class MappedPortIT {
     private static final Bytes KEY = TextCache.bytes("k");
     private static final List<TcpForwarder> FIREWALLS = new ArrayList<>();

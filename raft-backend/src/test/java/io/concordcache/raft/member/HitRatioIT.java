@@ -38,7 +38,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.tukaani.xz.XZInputStream;
 
 /** A bounded cache in a cluster has Caffeine's hit ratio, whichever members it is read on. */
@@ -134,13 +133,15 @@ class HitRatioIT {
         }
     }
 
-    /** A file of 32-bit big-endian keys, one for each request, xz-compressed. */
+    /** Replays a Zipf workload, or the file {@code -Dconcord.trace}: xz-compressed, a 32-bit big-endian key per request. */
     @Test
-    @EnabledIfSystemProperty(named = "concord.trace", matches = ".+")
+    @Tag("long")
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void aTraceHasCaffeinesHitRatio() throws Exception {
-        Path file = Path.of(System.getProperty("concord.trace"));
-        int[] requests = trace(file, Integer.getInteger("concord.trace.requests", 5_000_000));
+        String file = System.getProperty("concord.trace");
+        int[] requests = file == null
+                ? ZipfWorkload.zipf(20_000, 40_000)
+                : trace(Path.of(file), Integer.getInteger("concord.trace.requests", 5_000_000));
         List<String> wrong = new ArrayList<>();
         try (LocalCluster cluster = LocalCluster.start(3);
                 ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()));
@@ -155,7 +156,7 @@ class HitRatioIT {
                 double near = throughNearCache(requests, entries, client);
                 System.out.printf(
                         "%s, %,d requests, %,d entries: Caffeine %.2f %%, one member %.2f %%, three %.2f %%, client %.2f %%%n",
-                        file.getFileName(), requests.length, entries, caffeine, one, three, near);
+                        file == null ? "Zipf" : file, requests.length, entries, caffeine, one, three, near);
                 if (one < caffeine - 1 || three < caffeine - 1 || near < three - 1) {
                     wrong.add(bound);
                 }

@@ -89,7 +89,6 @@ class MemberCloseIT {
 
     @Test
     @Tag("slow")
-    @Tag("long")
     void aRestartWaitsForAPreviousIncarnationThatIsStillClosingButNotForever() throws Exception {
         CompletableFuture<Void> snapshot = new CompletableFuture<>();
         try (LocalCluster cluster = LocalCluster.start(3)) {

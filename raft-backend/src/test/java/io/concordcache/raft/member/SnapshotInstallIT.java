@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member with a real small heap loads snapshots of 75 MB. */
 @Tag("slow")
-@Tag("long")
 @Timeout(300)
 @DisabledOnOs(OS.WINDOWS)
 class SnapshotInstallIT {

@@ -190,7 +190,6 @@ class RoutingStoreTest {
 
     @Test
     @Tag("slow")
-    @Tag("long")
     void aClientThatNeverReachedAShardStopsWaitingForIt() {
         shards.add("b");
         Bytes key = keysOf("b").get(0);

@@ -41,7 +41,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Limits, refusals and failures of shards that are real Raft groups. */
 @Tag("slow")
-@Tag("long")
 @Timeout(120)
 class ShardFaultsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);

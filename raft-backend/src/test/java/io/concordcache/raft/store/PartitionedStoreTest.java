@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Tag;
 
 /** Runs the store contract on a cache with three shards. The empty overrides are the guarantees that span keys. */
 @Tag("slow")
-@Tag("long")
 class PartitionedStoreTest extends CacheStoreContract {
     private final LocalShards shards = new LocalShards();
     private ShardCoordinator coordinator;

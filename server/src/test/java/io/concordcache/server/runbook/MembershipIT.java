@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sequences of ordinary operator actions that must not split a cluster, lose its data, or leave a member stuck. */
 @Tag("system")
-@Tag("long")
 class MembershipIT extends ClusterFixture {
     private static final String SHORT_AWAY = THREE_VOTERS + " --members-away 2s";
 

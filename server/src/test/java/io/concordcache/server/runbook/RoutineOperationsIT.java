@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The life of one cluster with disks and a fixed list, from its first start to a recovery. The steps build on each other. */
 @Tag("system")
-@Tag("long")
 @Timeout(180)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "sends signals")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -43,7 +43,6 @@ class FullStoreTest {
         check(List.of(PROPERTIES));
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"member", "client"})
     void inACluster(String role) throws IOException {

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Cached methods on partitioned caches while one of two shards is down, and after it returns with its data. */
 @Tag("slow")
-@Tag("long")
 @Timeout(180)
 class ShardOutageTest {
     private final List<String> keys =

@@ -22,7 +22,6 @@ import org.springframework.session.events.SessionExpiredEvent;
 
 /** The {@link SessionRepositoryContract} on running servers, with timeouts in real time. */
 @Tag("slow")
-@Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ClusterSessionsContract extends SessionRepositoryContract {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);

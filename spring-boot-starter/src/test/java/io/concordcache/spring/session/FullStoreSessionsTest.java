@@ -29,7 +29,6 @@ class FullStoreSessionsTest {
     }
 
     @Tag("slow")
-    @Tag("long")
     @ParameterizedTest
     @EnumSource(names = {"MEMBER", "CLIENT"})
     void inACluster(SmallStores.Role role) throws IOException {
