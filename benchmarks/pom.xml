@@ -60,6 +60,10 @@
     </dependency>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>jcache</artifactId>
       <scope>runtime</scope>
     </dependency>

@@ -22,7 +22,7 @@
     <TCPPING initial_hosts="${benchmarks.hosts}" port_range="0"/>
     <MERGE3 min_interval="10s" max_interval="30s"/>
     <!-- below the highest port whichever the member has -->
-    <FD_SOCK2 offset="1000"/>
+    <FD_SOCK2 bind_addr="${jgroups.bind.address}" offset="1000"/>
     <FD_ALL3/>
     <VERIFY_SUSPECT2 timeout="1s"/>
     <pbcast.NAKACK2 use_mcast_xmit="false"

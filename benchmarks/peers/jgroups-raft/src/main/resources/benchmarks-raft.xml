@@ -13,7 +13,7 @@
          thread_pool.keep_alive_time="5000"/>
     <TCPPING initial_hosts="${benchmarks.hosts}" port_range="0"/>
     <MERGE3 max_interval="3000" min_interval="1000"/>
-    <FD_SOCK2 offset="1000"/>
+    <FD_SOCK2 bind_addr="127.0.0.1" offset="1000"/>
     <FD_ALL3/>
     <VERIFY_SUSPECT2 timeout="1500"/>
     <pbcast.NAKACK2 xmit_interval="500"

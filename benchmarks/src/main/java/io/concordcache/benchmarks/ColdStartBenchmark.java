@@ -1,7 +1,6 @@
 package io.concordcache.benchmarks;
 
 import io.concordcache.benchmarks.FigureTable.Figure;
-import io.concordcache.benchmarks.FigureTable.Unit;
 import io.concordcache.benchmarks.member.FixedRateWorkload;
 import io.concordcache.benchmarks.member.WorkloadResult;
 import java.io.IOException;
@@ -98,11 +97,11 @@ final class ColdStartBenchmark {
                 for (int percent : new int[] {50, 99}) {
                     parts.get(part).forEach((system, result) -> {
                         WorkloadResult done = isPut ? result.puts() : result.gets();
-                        figures.add(new Figure(
+                        figures.add(Percentiles.figure(
                                 row,
                                 system.title() + (percent == 50 ? ", median" : ", p" + percent),
-                                done.latencies().getValueAtPercentile(percent),
-                                Unit.NANOSECONDS));
+                                done.latencies(),
+                                percent));
                     });
                 }
             }

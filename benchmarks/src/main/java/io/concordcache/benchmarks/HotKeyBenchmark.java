@@ -69,28 +69,26 @@ final class HotKeyBenchmark {
             throws BenchmarkFailedException, InterruptedException {
         String row = step.threads() + (step.threads() == 1 ? " thread" : " threads") + " on each member"
                 + (step.work() == OperationType.TAKE ? "" : ", `Optimizations.batching()`");
-        Map<String, WorkloadResult> sums = new LinkedHashMap<>();
+        Map<String, List<WorkloadResult>> results = new LinkedHashMap<>();
         for (int round = 1; round <= ROUNDS; round++) {
             for (ProcessCluster cluster : clusters) {
                 WorkloadResult done = cluster.run(WorkloadLocation.ALL, step.task(seconds));
-                sums.merge(cluster.candidate().title(), done, WorkloadResult::then);
+                results.computeIfAbsent(cluster.candidate().title(), any -> new ArrayList<>())
+                        .add(done);
                 progress.accept("%s, %s: %s".formatted(cluster.candidate().title(), row, said(done)));
             }
         }
         List<Figure> figures = new ArrayList<>();
-        sums.forEach((title, sum) -> {
-            figures.add(new Figure(row, title, sum.perSecond(), Unit.PER_SECOND));
-            figures.add(new Figure(row, title + ", median", sum.at(50), Unit.NANOSECONDS));
-            figures.add(new Figure(row, title + ", p99", sum.at(99), Unit.NANOSECONDS));
+        results.forEach((title, rounds) -> {
+            WorkloadResult sum = rounds.stream().reduce(WorkloadResult::then).orElseThrow();
+            figures.add(Rounds.of(rounds, WorkloadResult::perSecond).figure(row, title, Unit.PER_SECOND));
+            figures.add(Rounds.of(rounds, done -> done.at(50)).figure(row, title + ", median", Unit.NANOSECONDS));
+            figures.add(Percentiles.figure(row, title + ", p99", sum.latencies(), 99));
         });
         return figures;
     }
 
     private static String said(WorkloadResult done) {
-        return "%s, median %s, p99 %s"
-                .formatted(
-                        FigureFormatter.rate(done.perSecond()),
-                        FigureFormatter.time(done.at(50)),
-                        FigureFormatter.time(done.at(99)));
+        return FigureFormatter.rate(done.perSecond()) + ", median " + FigureFormatter.time(done.at(50));
     }
 }

@@ -224,7 +224,7 @@ final class LargeCacheBenchmark {
         void put(int window) throws BenchmarkFailedException, InterruptedException {
             WorkloadResult done = putFor(window * millis());
             add("puts", done.perSecond(), Unit.PER_SECOND);
-            add("puts, p99.9", done.at(99.9), Unit.NANOSECONDS);
+            add(Percentiles.figure(row("puts, p99.9"), column, done.latencies(), 99.9));
             endPhase("puts");
         }
 
@@ -294,10 +294,16 @@ final class LargeCacheBenchmark {
         }
 
         private void add(String what, double value, Unit unit) {
-            String row =
-                    "%s × %s B: %s".formatted(FigureFormatter.whole(entries), FigureFormatter.whole(valueBytes), what);
-            figures.add(new Figure(row, column, value, unit));
-            progress.accept(column + ", " + row + ": " + unit.text(value));
+            add(new Figure(row(what), column, value, unit));
+        }
+
+        private void add(Figure figure) {
+            figures.add(figure);
+            progress.accept(column + ", " + figure.row() + ": " + figure.text());
+        }
+
+        private String row(String what) {
+            return "%s × %s B: %s".formatted(FigureFormatter.whole(entries), FigureFormatter.whole(valueBytes), what);
         }
 
         @Override

@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,7 +21,7 @@ record LaunchConfigFactory(Path peers, CpuAffinity cores) {
     NodeProcess.Launch member(SystemUnderTest candidate, String heap, List<String> more)
             throws BenchmarkFailedException {
         List<String> arguments =
-                Stream.concat(candidate.jvmArguments().stream(), more.stream()).toList();
+                Stream.concat(candidate.jvmArguments(heap).stream(), more.stream()).toList();
         return new NodeProcess.Launch(candidate.subject(), classPath(candidate), arguments, heap, cores);
     }
 
@@ -45,7 +43,8 @@ record LaunchConfigFactory(Path peers, CpuAffinity cores) {
 
     /** Configures a client application. */
     NodeProcess.Launch client(SystemUnderTest candidate) throws BenchmarkFailedException {
-        return new NodeProcess.Launch(candidate.client(), classPath(candidate), candidate.jvmArguments(), HEAP, cores);
+        return new NodeProcess.Launch(
+                candidate.client(), classPath(candidate), candidate.jvmArguments(HEAP), HEAP, cores);
     }
 
     /** Configures a member that stores Spring Session sessions, using an adapter from the sessions module. */
@@ -53,7 +52,7 @@ record LaunchConfigFactory(Path peers, CpuAffinity cores) {
         return new NodeProcess.Launch(
                 "io.concordcache.benchmarks.sessions." + adapter,
                 built("Spring Session", peers.resolve("sessions")),
-                candidate.jvmArguments(),
+                candidate.jvmArguments(HEAP),
                 HEAP,
                 cores);
     }
@@ -79,13 +78,18 @@ record LaunchConfigFactory(Path peers, CpuAffinity cores) {
         }
     }
 
+    /** Describes each of the systems except Concord. */
+    List<String> peerConfigurations(List<SystemUnderTest> systems) {
+        return systems.stream()
+                .filter(system -> system != SystemUnderTest.CONCORD)
+                .map(system -> system.configuration(version(system)))
+                .toList();
+    }
+
     /** Returns the version in the system's jar name, or an empty string. */
     String version(SystemUnderTest candidate) {
         try {
-            Matcher version = Pattern.compile(
-                            "[/\\\\]" + Pattern.quote(candidate.artifact()) + "([0-9][^/\\\\]*?)\\.jar")
-                    .matcher(classPath(candidate));
-            return version.find() ? version.group(1) : "";
+            return JarVersions.find(candidate.artifact(), classPath(candidate));
         } catch (BenchmarkFailedException e) {
             return "";
         }

@@ -75,6 +75,12 @@ final class Main implements Callable<Integer> {
     @Option(names = "--no-sweep", description = "with --full: skip throughput against threads and value size")
     private boolean noSweep;
 
+    @Option(names = "--no-heap", description = "skip the heap per entry")
+    private boolean noHeap;
+
+    @Option(names = "--heap", description = "measure only the heap per entry, of all systems")
+    private boolean heap;
+
     @Option(
             names = "--stalls",
             description = "Concord's maximum put latency for each durability; twelve runs of a minute, or --seconds")
@@ -214,6 +220,9 @@ final class Main implements Callable<Integer> {
         if (quick && full) {
             throw bad("--quick and --full are mutually exclusive");
         }
+        if (heap && noHeap) {
+            throw bad("--heap and --no-heap are mutually exclusive");
+        }
         if (sessions && systems != null) {
             throw bad("--systems cannot be combined with --sessions");
         }
@@ -227,7 +236,7 @@ final class Main implements Callable<Integer> {
             throw bad("--busy requires --fresh");
         }
         List<SystemUnderTest> candidates = systems == null
-                ? full ? List.of(SystemUnderTest.values()) : QUICK
+                ? full || heap ? List.of(SystemUnderTest.values()) : QUICK
                 : systems.stream().distinct().toList();
         List<Integer> sizes = members != null ? members : full ? SIZES : List.of(1, 3);
         if (!SIZES.containsAll(sizes)) {
@@ -244,11 +253,11 @@ final class Main implements Callable<Integer> {
         List<Long> heapEntries = full ? List.of(1_000_000L, 10_000_000L) : List.of(1_000_000L);
         return new BenchmarkDriver.Options(
                 candidates,
-                sizes.stream().distinct().sorted().toList(),
+                heap ? List.of() : sizes.stream().distinct().sorted().toList(),
                 times,
                 length,
-                heapEntries,
-                full,
+                noHeap ? List.of() : heapEntries,
+                full || heap,
                 full && !noSweep);
     }
 
@@ -276,6 +285,10 @@ final class Main implements Callable<Integer> {
         return new LargeCacheBenchmark.Options(chosen, counts, small, kinds, secondsOr(SIZE_SECONDS));
     }
 
+    private List<Integer> costSizes() {
+        return members == null ? PutCostBenchmark.MEMBERS : members;
+    }
+
     private CpuAffinity cores(int each, List<Integer> sizes) throws IOException {
         if (fresh) {
             throw bad("--cores cannot be combined with --fresh, where systems work at the same time");
@@ -286,7 +299,7 @@ final class Main implements Callable<Integer> {
         if (each < 1) {
             throw bad("--cores takes a number from 1, not " + each);
         }
-        int largest = Collections.max(stalls ? PutStallBenchmark.MEMBERS : costs ? PutCostBenchmark.MEMBERS : sizes);
+        int largest = Collections.max(stalls ? PutStallBenchmark.MEMBERS : costs ? costSizes() : sizes);
         boolean hasClient = !stalls && !costs && largest > 1;
         long needed = (long) each * (largest + (hasClient ? 1 : 0));
         CpuAffinity own = CpuAffinity.ofThisMachine(each);
@@ -342,25 +355,44 @@ final class Main implements Callable<Integer> {
             throws IOException, InterruptedException {
         try {
             if (stalls) {
-                keep("puts", new PutStallBenchmark(launcher, secondsOr(STALLS_SECONDS), progress).run());
+                keep("puts", List.of(), new PutStallBenchmark(launcher, secondsOr(STALLS_SECONDS), progress).run());
             } else if (costs) {
-                keep("costs", new PutCostBenchmark(launcher, secondsOr(COSTS_SECONDS), progress).run());
+                keep(
+                        "costs",
+                        launcher.peerConfigurations(PutCostBenchmark.SYSTEMS),
+                        new PutCostBenchmark(launcher, secondsOr(COSTS_SECONDS), progress).run(costSizes()));
             } else if (clients) {
-                keep("clients", new NearCacheBenchmark(launcher, BOTH, secondsOr(CLIENTS_SECONDS), progress).run());
+                keep(
+                        "clients",
+                        launcher.peerConfigurations(BOTH),
+                        new NearCacheBenchmark(launcher, BOTH, secondsOr(CLIENTS_SECONDS), progress).run());
             } else if (hotKey) {
                 List<SystemUnderTest> chosen = systems == null ? BOTH : systems;
-                keep("hot-key", new HotKeyBenchmark(launcher, chosen, secondsOr(HOT_KEY_SECONDS), progress).run());
+                keep(
+                        "hot-key",
+                        launcher.peerConfigurations(chosen),
+                        new HotKeyBenchmark(launcher, chosen, secondsOr(HOT_KEY_SECONDS), progress).run());
             } else if (sessions) {
-                keep("sessions", new SpringSessionBenchmark(launcher, secondsOr(SESSIONS_SECONDS), progress).run());
+                var benchmark = new SpringSessionBenchmark(launcher, secondsOr(SESSIONS_SECONDS), progress);
+                keep("sessions", benchmark.configurations(), benchmark.run());
             } else if (stale) {
                 List<SystemUnderTest> chosen = systems == null ? StaleReadBenchmark.SYSTEMS : systems;
-                keep("stale", new StaleReadBenchmark(launcher, chosen, secondsOr(STALE_SECONDS), progress).run());
+                keep(
+                        "stale",
+                        launcher.peerConfigurations(chosen),
+                        new StaleReadBenchmark(launcher, chosen, secondsOr(STALE_SECONDS), progress).run());
             } else if (size) {
-                keep("size", new LargeCacheBenchmark(launcher, sizeOptions(), progress).run());
+                keep(
+                        "size",
+                        launcher.peerConfigurations(sizeOptions().systems()),
+                        new LargeCacheBenchmark(launcher, sizeOptions(), progress).run());
             } else if (scale) {
-                keep("scale", new ScaleOutBenchmark(launcher, secondsOr(SCALE_SECONDS), progress).run());
+                keep("scale", List.of(), new ScaleOutBenchmark(launcher, secondsOr(SCALE_SECONDS), progress).run());
             } else {
-                keep("fresh", new ColdStartBenchmark(launcher, BOTH, secondsOr(FRESH_SECONDS), progress).run(busy));
+                keep(
+                        "fresh",
+                        launcher.peerConfigurations(BOTH),
+                        new ColdStartBenchmark(launcher, BOTH, secondsOr(FRESH_SECONDS), progress).run(busy));
             }
             return 0;
         } catch (BenchmarkFailedException e) {
@@ -373,8 +405,8 @@ final class Main implements Callable<Integer> {
         return seconds != null ? seconds : usual;
     }
 
-    private void keep(String name, List<FigureTable.Figure> figures) throws IOException {
-        FigureTable sheet = FigureTable.now(command, figures);
+    private void keep(String name, List<String> configurations, List<FigureTable.Figure> figures) throws IOException {
+        FigureTable sheet = FigureTable.now(command, configurations, figures);
         Files.writeString(out.resolve(name + ".tsv"), sheet.toText());
         System.out.println(sheet.toMarkdown());
     }

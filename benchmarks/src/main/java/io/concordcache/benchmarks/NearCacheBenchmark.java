@@ -36,7 +36,7 @@ final class NearCacheBenchmark {
     /** A single thread puts too slowly to warm up the JIT compilers of this many JVMs. */
     private static final int MANY = 64;
 
-    private static final int ROUNDS = 3;
+    private static final int ROUNDS = 5;
     /** Duration multiplier for puts that each wait for the group of clients to read first. */
     private static final int HELD_TIMES = 6;
 
@@ -251,11 +251,8 @@ final class NearCacheBenchmark {
     /** Returns the medians over the rounds. */
     static List<Figure> figures(Map<Row, Map<Kind, List<Double>>> rounds) {
         List<Figure> figures = new ArrayList<>();
-        rounds.forEach((row, kinds) -> kinds.forEach((kind, values) -> {
-            double[] sorted =
-                    values.stream().mapToDouble(Double::doubleValue).sorted().toArray();
-            figures.add(new Figure(row.title, kind.title, sorted[sorted.length / 2], row.unit()));
-        }));
+        rounds.forEach((row, kinds) -> kinds.forEach(
+                (kind, values) -> figures.add(new Rounds(values).figure(row.title, kind.title, row.unit()))));
         return figures;
     }
 

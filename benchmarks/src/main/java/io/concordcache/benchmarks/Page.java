@@ -13,13 +13,11 @@ import java.util.stream.Stream;
 
 /**
  * Generates the tables of {@code docs/performance.md} from the files in {@code benchmarks/figures}. Each table is
- * enclosed by two comments, the first of which names its file; the surrounding text is handwritten. The name
- * {@code machine} produces a sentence that describes the benchmark machine.
+ * enclosed by two comments, the first of which names its file; the surrounding text is handwritten.
  */
 final class Page {
     private static final Pattern TABLE =
             Pattern.compile("(<!-- figures: ([\\w-]+) -->\n).*?(<!-- end of figures -->\n)", Pattern.DOTALL);
-    private static final String MACHINE = "machine";
     private static final String ENDING = ".tsv";
 
     private Page() {}
@@ -57,16 +55,14 @@ final class Page {
 
     private static String content(MatchResult found, Map<String, FigureTable> sheets) {
         String name = found.group(2);
-        if (name.equals(MACHINE)) {
-            return sheets.values().stream()
-                    .map(FigureTable::machine)
-                    .distinct()
-                    .collect(Collectors.joining("; ", "", ".\n"));
-        }
         FigureTable sheet = sheets.get(name);
         if (sheet == null) {
             throw new IllegalArgumentException("there are no figures '" + name + "'");
         }
-        return sheet.toMarkdown() + "\n`" + sheet.command() + "`, " + sheet.date() + "\n";
+        String configurations = sheet.configurations().stream()
+                .map(configuration -> "> - " + configuration + "\n")
+                .collect(Collectors.joining());
+        return sheet.toMarkdown() + "\n> `" + sheet.command() + "`, " + sheet.date() + ", on " + sheet.machine() + "\n"
+                + configurations;
     }
 }

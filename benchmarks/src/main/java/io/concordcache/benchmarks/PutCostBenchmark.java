@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * latencies, these counts barely depend on other load on the machine.
  */
 final class PutCostBenchmark {
-    private static final List<SystemUnderTest> SYSTEMS = List.of(SystemUnderTest.CONCORD, SystemUnderTest.HAZELCAST);
+    static final List<SystemUnderTest> SYSTEMS = List.of(SystemUnderTest.CONCORD, SystemUnderTest.HAZELCAST);
     static final List<Integer> MEMBERS = List.of(3, 7);
     private final LaunchConfigFactory launcher;
     private final double seconds;
@@ -28,10 +28,10 @@ final class PutCostBenchmark {
         this.progress = progress;
     }
 
-    List<Figure> run() throws BenchmarkFailedException, InterruptedException, IOException {
+    List<Figure> run(List<Integer> sizes) throws BenchmarkFailedException, InterruptedException, IOException {
         List<Figure> all = new ArrayList<>();
         for (SystemUnderTest system : SYSTEMS) {
-            for (int members : MEMBERS) {
+            for (int members : sizes) {
                 try (ProcessCluster cluster = ProcessCluster.start(launcher, system, members, "1g")) {
                     all.addAll(measure(cluster));
                     progress.accept(all.get(all.size() - 1).row() + ": measured");
@@ -55,11 +55,14 @@ final class PutCostBenchmark {
         double puts = done.operations();
         ResourceUsage used = cluster.usage().since(before);
         String row = cluster.candidate().title() + ", " + cluster.members() + " members";
-        return List.of(
+        List<Figure> figures = List.of(
                 new Figure(row, "thread wake-ups", used.wakeUps() / puts, Unit.NUMBER),
                 new Figure(row, "I/O system calls", used.calls() / puts, Unit.NUMBER),
                 new Figure(row, "sent", used.bytes() / puts, Unit.BYTES),
                 new Figure(row, "CPU time", used.nanos() / puts, Unit.NANOSECONDS),
                 new Figure(row, "median", done.latencies().getValueAtPercentile(50), Unit.NANOSECONDS));
+        return figures.stream()
+                .map(figure -> figure.unsettledIf(WarmUp.timedOut(warmUp)))
+                .toList();
     }
 }

@@ -72,7 +72,7 @@ final class PutStallBenchmark {
         return List.of(
                 new Figure(row, "puts", done.operations() / (done.nanos() / 1e9), Unit.PER_SECOND),
                 new Figure(row, "median", latencies.getValueAtPercentile(50), Unit.NANOSECONDS),
-                new Figure(row, "p99.9", latencies.getValueAtPercentile(99.9), Unit.NANOSECONDS),
+                Percentiles.figure(row, "p99.9", latencies, 99.9),
                 new Figure(row, "longest", latencies.getMaxValue(), Unit.NANOSECONDS),
                 new Figure(row, "above " + LONG_MILLIS + " ms", many, Unit.NUMBER),
                 new Figure(row, "longest GC pause", pauses.longestMillis() * 1e6, Unit.NANOSECONDS));

@@ -3,6 +3,7 @@ package io.concordcache.benchmarks;
 import io.concordcache.benchmarks.Chart.Line;
 import io.concordcache.benchmarks.Chart.Point;
 import io.concordcache.benchmarks.Chart.Tick;
+import io.concordcache.benchmarks.FigureTable.Caveat;
 import io.concordcache.benchmarks.ReportElement.Charts;
 import io.concordcache.benchmarks.ReportElement.Code;
 import io.concordcache.benchmarks.ReportElement.Heading;
@@ -175,7 +176,10 @@ final class ReportRenderer {
             double batch = results.of(series).get(0).batch();
             List<Point> points = new ArrayList<>();
             for (double percentile : percentiles) {
-                points.add(new Point(rarity(percentile), Math.max(1, all.getValueAtPercentile(percentile)) / batch));
+                if (Percentiles.hasEnoughSamples(all, percentile)) {
+                    points.add(
+                            new Point(rarity(percentile), Math.max(1, all.getValueAtPercentile(percentile)) / batch));
+                }
             }
             lines.add(line(series, points));
         });
@@ -226,7 +230,8 @@ final class ReportRenderer {
     private void figures() {
         blocks.add(new Heading(2, "Figures"));
         blocks.add(new Text("Gets below 5 µs are timed in batches of 1,000, so their percentiles are those of the batch"
-                + " means. The spread is the range over the rounds. Throughput of putAll counts entries."));
+                + " means. The spread is the range over the rounds, with † if they are unsettled. Where a round"
+                + " has too few samples for a percentile, the maximum is shown. Throughput of putAll counts entries."));
         groups().forEach((title, group) -> {
             blocks.add(new Heading(3, title));
             blocks.add(new Table(
@@ -244,8 +249,20 @@ final class ReportRenderer {
                 spread(series),
                 time.apply(median(series, Sample::mean)),
                 time.apply(median(series, Sample::p50)),
-                time.apply(median(series, Sample::p99)),
-                time.apply(median(series, Sample::p999)));
+                tail(series, 99, Sample::p99),
+                tail(series, 99.9, Sample::p999));
+    }
+
+    private String tail(SeriesKey series, double percentile, ToDoubleFunction<Sample> figure) {
+        if (series.work() == OperationType.MIXED) {
+            return "";
+        }
+        List<Sample> rounds = results.of(series);
+        if (rounds.stream().allMatch(round -> Percentiles.hasEnoughSamples(round.latencies(), percentile))) {
+            return FigureFormatter.time(median(series, figure));
+        }
+        double max = rounds.stream().mapToDouble(Sample::max).max().orElseThrow();
+        return FigureFormatter.time(max) + Caveat.MAXIMUM.suffix;
     }
 
     /** Groups the series by workload title. Single-JVM systems join the first cluster group with the same workload. */
@@ -271,7 +288,8 @@ final class ReportRenderer {
 
     private String spread(SeriesKey series) {
         var rates = results.of(series).stream().mapToDouble(Sample::perSecond).summaryStatistics();
-        return FigureFormatter.whole(rates.getMin()) + " to " + FigureFormatter.whole(rates.getMax());
+        return FigureFormatter.whole(rates.getMin()) + " to " + FigureFormatter.whole(rates.getMax())
+                + (results.rounds(series, Sample::perSecond).isSettled() ? "" : Caveat.UNSETTLED.suffix);
     }
 
     private void heaps() {

@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalDouble;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Expresses results as ratios. Systems that run side by side slow each other down, so absolute times mean little; a
@@ -34,7 +34,13 @@ final class ResultComparison {
 
     private void add(Map<String, FigureTable> sheets, String name, List<Figure> figures) {
         if (!figures.isEmpty()) {
-            sheets.put(name, FigureTable.now(results.setup().command(), figures));
+            List<String> configurations = results.systems().stream()
+                    .filter(system -> figures.stream()
+                            .anyMatch(figure ->
+                                    figure.row().startsWith(system.candidate().title())))
+                    .map(system -> system.candidate().configuration(system.version()))
+                    .toList();
+            sheets.put(name, FigureTable.now(results.setup().command(), configurations, figures));
         }
     }
 
@@ -68,19 +74,12 @@ final class ResultComparison {
                             results.members());
                     SeriesKey theirs =
                             series(system.candidate(), step, isAll ? WorkloadLocation.ALL : place, results.members());
-                    add(
-                            figures,
-                            row,
-                            step.title(),
-                            results.median(ours, Sample::perSecond),
-                            results.median(theirs, Sample::perSecond));
+                    if (results.of(ours).isEmpty() || results.of(theirs).isEmpty()) {
+                        continue;
+                    }
+                    figures.add(ratio(row, step.title(), ours, theirs, Sample::perSecond));
                     if (step.work() == OperationType.PUT && step.threads() == 1) {
-                        add(
-                                figures,
-                                row,
-                                step.title() + ", median",
-                                results.median(theirs, Sample::p50),
-                                results.median(ours, Sample::p50));
+                        figures.add(ratio(row, step.title() + ", median", theirs, ours, Sample::p50));
                     }
                 }
             }
@@ -88,26 +87,25 @@ final class ResultComparison {
         return figures;
     }
 
-    private static void add(
-            List<Figure> figures, String row, String column, OptionalDouble figure, OptionalDouble unit) {
-        if (figure.isPresent() && unit.isPresent()) {
-            figures.add(new Figure(row, column, figure.getAsDouble() / unit.getAsDouble(), Unit.TIMES));
-        }
+    private Figure ratio(
+            String row, String column, SeriesKey numerator, SeriesKey denominator, ToDoubleFunction<Sample> figure) {
+        Rounds above = results.rounds(numerator, figure);
+        Rounds below = results.rounds(denominator, figure);
+        return new Figure(row, column, above.median() / below.median(), Unit.TIMES)
+                .unsettledIf(!above.isSettled() || !below.isSettled());
     }
 
     /** Returns the median put latency of larger clusters, relative to three members. */
     private List<Figure> growth() {
         List<Figure> figures = new ArrayList<>();
         for (Results.Measured system : results.systems()) {
-            OptionalDouble three = growth(system.candidate(), 3);
+            Rounds three = growth(system.candidate(), 3);
             for (int members : List.of(5, 7)) {
-                OptionalDouble more = growth(system.candidate(), members);
-                if (three.isPresent() && more.isPresent()) {
-                    figures.add(new Figure(
-                            system.candidate().title(),
-                            members + " members",
-                            more.getAsDouble() / three.getAsDouble(),
-                            Unit.TIMES));
+                Rounds more = growth(system.candidate(), members);
+                if (!three.values().isEmpty() && !more.values().isEmpty()) {
+                    double ratio = more.median() / three.median();
+                    figures.add(new Figure(system.candidate().title(), members + " members", ratio, Unit.TIMES)
+                            .unsettledIf(!three.isSettled() || !more.isSettled()));
                 }
             }
         }
@@ -118,18 +116,14 @@ final class ResultComparison {
      * Uses only the last rounds, because in the earlier ones the three-member cluster shared the machine with other
      * systems.
      */
-    private OptionalDouble growth(SystemUnderTest candidate, int members) {
+    private Rounds growth(SystemUnderTest candidate, int members) {
         WorkloadStep put = new WorkloadStep(
                 OperationType.PUT, ValueType.STRING, WorkloadStep.VALUE_BYTES, 1, WorkloadStep.Where.ONE);
         List<Sample> samples =
                 results.of(series(candidate, put, put.places(candidate).get(0), members));
         List<Sample> last =
                 samples.subList(Math.max(0, samples.size() - results.setup().rounds()), samples.size());
-        double[] sorted = last.stream().mapToDouble(Sample::p50).sorted().toArray();
-        int middle = sorted.length / 2;
-        return sorted.length == 0
-                ? OptionalDouble.empty()
-                : OptionalDouble.of((sorted[middle] + sorted[(sorted.length - 1) / 2]) / 2);
+        return new Rounds(last.stream().map(Sample::p50).toList());
     }
 
     private List<Figure> heap() {

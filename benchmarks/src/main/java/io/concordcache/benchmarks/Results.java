@@ -70,12 +70,13 @@ record Results(Setup setup, List<Measured> systems, List<Sample> samples, List<H
 
     /** Returns the median over the rounds, or empty if there are none. */
     OptionalDouble median(SeriesKey series, ToDoubleFunction<Sample> figure) {
-        double[] sorted = of(series).stream().mapToDouble(figure).sorted().toArray();
-        if (sorted.length == 0) {
-            return OptionalDouble.empty();
-        }
-        int middle = sorted.length / 2;
-        return OptionalDouble.of(sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2);
+        return of(series).isEmpty()
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(rounds(series, figure).median());
+    }
+
+    Rounds rounds(SeriesKey series, ToDoubleFunction<Sample> figure) {
+        return new Rounds(of(series).stream().map(figure::applyAsDouble).toList());
     }
 
     /** Returns the distinct series in the order they were first measured. */

@@ -50,30 +50,23 @@ final class ScaleOutBenchmark {
         progress.accept("%d members are warm after %.0f s".formatted(cluster.members(), warmUp));
         String column = cluster.members() + " members";
         return List.of(
-                new Figure(
-                        "put on the leader", column, median(cluster, WorkloadLocation.LEADER, PUT), Unit.NANOSECONDS),
-                new Figure(
-                        "put on the newest member",
-                        column,
-                        median(cluster, WorkloadLocation.NEWEST, PUT),
-                        Unit.NANOSECONDS),
-                new Figure(
-                        "get hit on the newest member",
-                        column,
-                        median(cluster, WorkloadLocation.NEWEST, GET),
-                        Unit.NANOSECONDS));
+                rounds(cluster, WorkloadLocation.LEADER, PUT).figure("put on the leader", column, Unit.NANOSECONDS),
+                rounds(cluster, WorkloadLocation.NEWEST, PUT)
+                        .figure("put on the newest member", column, Unit.NANOSECONDS),
+                rounds(cluster, WorkloadLocation.NEWEST, GET)
+                        .figure("get hit on the newest member", column, Unit.NANOSECONDS));
     }
 
-    private double median(ProcessCluster cluster, WorkloadLocation place, WorkloadStep step)
+    private Rounds rounds(ProcessCluster cluster, WorkloadLocation place, WorkloadStep step)
             throws BenchmarkFailedException, InterruptedException {
         List<Double> medians = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
             WorkloadResult done = cluster.run(place, step.task(seconds));
             medians.add(done.latencies().getValueAtPercentile(50) / (double) done.batch());
         }
-        medians.sort(null);
+        Rounds rounds = new Rounds(medians);
         progress.accept("%s, %s, %d members: %s"
-                .formatted(step.title(), place, cluster.members(), FigureFormatter.time(medians.get(ROUNDS / 2))));
-        return medians.get(ROUNDS / 2);
+                .formatted(step.title(), place, cluster.members(), FigureFormatter.time(rounds.median())));
+        return rounds;
     }
 }

@@ -33,6 +33,14 @@ final class SpringSessionBenchmark {
         this.progress = progress;
     }
 
+    List<String> configurations() {
+        return List.of(
+                "ConcurrentHashMap: Spring Session's `MapSessionRepository`, in one JVM",
+                "Hazelcast " + launcher.version(SystemUnderTest.HAZELCAST)
+                        + ": `IMap` with the serializer and index of Spring Session's guide, 2 synchronous backups,"
+                        + " its JVM options, fixed heap. Reads go to the key's owner: no near cache or backup reads");
+    }
+
     List<Figure> run() throws BenchmarkFailedException, InterruptedException {
         try (ProcessCluster map = start(SystemUnderTest.MAP, 1, "MapSessions");
                 ProcessCluster concord = start(SystemUnderTest.CONCORD, MEMBERS, "ConcordSessions");
@@ -55,23 +63,24 @@ final class SpringSessionBenchmark {
 
     private List<Figure> measure(String what, WorkloadStep step, List<ProcessCluster> clusters)
             throws BenchmarkFailedException, InterruptedException {
-        Map<String, WorkloadResult> sums = new LinkedHashMap<>();
+        Map<String, List<WorkloadResult>> results = new LinkedHashMap<>();
         for (int round = 1; round <= ROUNDS; round++) {
             progress.accept("%s: round %d of %d".formatted(what, round, ROUNDS));
             for (ProcessCluster cluster : clusters) {
                 for (WorkloadLocation place : step.places(cluster.candidate())) {
                     String row =
                             what + ": " + cluster.candidate().title() + (place.isOneOfSeveral() ? ", " + place : "");
-                    sums.merge(row, cluster.run(place, step.task(seconds)), WorkloadResult::then);
+                    results.computeIfAbsent(row, any -> new ArrayList<>()).add(cluster.run(place, step.task(seconds)));
                 }
             }
         }
         List<Figure> figures = new ArrayList<>();
-        sums.forEach((row, sum) -> {
-            figures.add(new Figure(row, "calls", sum.perSecond(), Unit.PER_SECOND));
-            figures.add(new Figure(row, "median", sum.at(50), Unit.NANOSECONDS));
-            figures.add(new Figure(row, "p99", sum.at(99), Unit.NANOSECONDS));
-            figures.add(new Figure(row, "p99.9", sum.at(99.9), Unit.NANOSECONDS));
+        results.forEach((row, rounds) -> {
+            WorkloadResult sum = rounds.stream().reduce(WorkloadResult::then).orElseThrow();
+            figures.add(Rounds.of(rounds, WorkloadResult::perSecond).figure(row, "calls", Unit.PER_SECOND));
+            figures.add(Rounds.of(rounds, done -> done.at(50)).figure(row, "median", Unit.NANOSECONDS));
+            figures.add(Percentiles.figure(row, "p99", sum.latencies(), 99));
+            figures.add(Percentiles.figure(row, "p99.9", sum.latencies(), 99.9));
         });
         return figures;
     }

@@ -83,15 +83,13 @@ final class StaleReadBenchmark {
         return sums;
     }
 
-    private List<Figure> figures(String row, Round sum) {
-        double seconds = ROUNDS * time.toMillis() / 1e3;
+    private static List<Figure> figures(String row, Round sum) {
         Counts counts = sum.counts();
         return List.of(
                 new Figure(row, "stale reads", counts.staleReads(), Unit.COUNT),
                 new Figure(row, "all reads", counts.reads(), Unit.COUNT),
                 new Figure(row, "keys left stale", sum.staleKeys(), Unit.COUNT),
-                new Figure(row, "read rate", counts.reads() / seconds, Unit.PER_SECOND),
-                new Figure(row, "removal rate", counts.removals() / seconds, Unit.PER_SECOND));
+                new Figure(row, "removals", counts.removals(), Unit.COUNT));
     }
 
     private Round round(ProcessCluster cluster, Form form) throws BenchmarkFailedException, InterruptedException {

@@ -3,9 +3,11 @@ package io.concordcache.benchmarks;
 import io.concordcache.benchmarks.concord.ConcordClientSubject;
 import io.concordcache.benchmarks.concord.ConcordServerSubject;
 import io.concordcache.benchmarks.concord.ConcordSubject;
+import io.concordcache.benchmarks.local.CaffeineSubject;
 import io.concordcache.benchmarks.local.LocalSubject;
 import io.concordcache.benchmarks.local.MapSubject;
 import io.concordcache.benchmarks.member.Subject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,7 +31,8 @@ public enum SystemUnderTest {
             "hazelcast-",
             Kind.CLUSTER,
             Reads.LATEST,
-            "ICache (JCache), 2 synchronous backups, gets from the owner of the key"),
+            "JCache, 2 synchronous backups, `allow-unsafe`, its JVM options, fixed heap. A member reads from the"
+                    + " key's owner; a client's near cache has the `OBJECT` format and may be stale"),
     INFINISPAN(
             "infinispan",
             "Infinispan",
@@ -38,7 +41,8 @@ public enum SystemUnderTest {
             "infinispan-core-",
             Kind.CLUSTER,
             Reads.REPLICA,
-            "REPL_SYNC, gets by reference from the local replica"),
+            "`REPL_SYNC`, its default TCP stack, ProtoStream, fixed heap. Its native API puts with"
+                    + " `IGNORE_RETURN_VALUES`, and reads the local replica by reference, which may be stale"),
     JGROUPS_RAFT(
             "jgroups-raft",
             "jgroups-raft",
@@ -47,7 +51,7 @@ public enum SystemUnderTest {
             "jgroups-raft-",
             Kind.RAFT,
             Reads.LATEST,
-            "ReplicatedStateMachine, log in memory, linearizable gets; it has no putAll"),
+            "`ReplicatedStateMachine`, its default stack over TCP, log in memory, fixed heap. Linearizable gets"),
     IGNITE(
             "ignite",
             "Ignite",
@@ -56,7 +60,8 @@ public enum SystemUnderTest {
             "ignite-core-",
             Kind.CLUSTER,
             Reads.REPLICA,
-            "REPLICATED, FULL_SYNC, ATOMIC, gets from the local replica, data outside of the heap"),
+            "`REPLICATED`, `FULL_SYNC`, `ATOMIC`, off-heap, its JVM options, fixed heap. A get reads the local"
+                    + " replica, which may be stale"),
     REDISSON(
             "redisson",
             "Redisson",
@@ -65,7 +70,17 @@ public enum SystemUnderTest {
             "redisson-",
             Kind.CLUSTER,
             Reads.LATEST,
-            "a client in each JVM, one redis-server without replicas or disk"),
+            "`RMap` with `fastPut` in each JVM, fixed heap; one Redis server without replicas or persistence"),
+    REDISSON_LOCAL(
+            "redisson-local",
+            "Redisson with local cache",
+            "io.concordcache.benchmarks.redisson.RedissonSubject",
+            "redisson",
+            "redisson-",
+            Kind.CLUSTER,
+            Reads.REPLICA,
+            "`RLocalCachedMap`, which is updated asynchronously, fixed heap; one Redis server without replicas"
+                    + " or persistence"),
     CAFFEINE(
             "caffeine",
             "Caffeine by value",
@@ -74,7 +89,7 @@ public enum SystemUnderTest {
             "caffeine-",
             Kind.LOCAL,
             Reads.LATEST,
-            "single-JVM JCache, store by value"),
+            "JCache, unbounded, declared types, default copier"),
     CAFFEINE_REFERENCE(
             "caffeine-reference",
             "Caffeine by reference",
@@ -83,7 +98,25 @@ public enum SystemUnderTest {
             "caffeine-",
             Kind.LOCAL,
             Reads.LATEST,
-            "single-JVM JCache, store by reference"),
+            "JCache, unbounded"),
+    CAFFEINE_NATIVE(
+            "caffeine-native",
+            "Caffeine native",
+            CaffeineSubject.class.getName(),
+            "",
+            "caffeine-",
+            Kind.LOCAL,
+            Reads.LATEST,
+            "its own API, unbounded, by reference"),
+    EHCACHE_REFERENCE(
+            "ehcache-reference",
+            "Ehcache on heap",
+            LocalSubject.EhcacheByReference.class.getName(),
+            "",
+            "ehcache-",
+            Kind.LOCAL,
+            Reads.LATEST,
+            "JCache, unbounded heap tier, by reference"),
     EHCACHE(
             "ehcache",
             "Ehcache by value",
@@ -92,7 +125,7 @@ public enum SystemUnderTest {
             "ehcache-",
             Kind.LOCAL,
             Reads.LATEST,
-            "single-JVM JCache, store by value"),
+            "JCache, unbounded, declared types, default copier"),
     CACHE2K(
             "cache2k",
             "cache2k by value",
@@ -101,7 +134,16 @@ public enum SystemUnderTest {
             "cache2k-jcache-",
             Kind.LOCAL,
             Reads.LATEST,
-            "single-JVM JCache, store by value"),
+            "JCache, unbounded, declared types, default copier"),
+    CACHE2K_REFERENCE(
+            "cache2k-reference",
+            "cache2k by reference",
+            LocalSubject.Cache2kByReference.class.getName(),
+            "",
+            "cache2k-jcache-",
+            Kind.LOCAL,
+            Reads.LATEST,
+            "JCache, unbounded"),
     MAP(
             "map",
             "ConcurrentHashMap",
@@ -175,18 +217,23 @@ public enum SystemUnderTest {
         return how;
     }
 
+    /** Returns the line that describes this system below a table. */
+    String configuration(String version) {
+        return (title + " " + version).strip() + ": " + how;
+    }
+
     public boolean isLocal() {
         return kind == Kind.LOCAL;
     }
 
     /** Returns the external program that must be on the PATH, if any. */
     Optional<String> program() {
-        return this == REDISSON ? Optional.of("redis-server") : Optional.empty();
+        return this == REDISSON || this == REDISSON_LOCAL ? Optional.of("redis-server") : Optional.empty();
     }
 
     /** Returns whether entries live on the members' heaps and can be bulk-loaded in reasonable time. */
     boolean isOnHeap() {
-        return this != REDISSON && this != IGNITE && hasPutAll();
+        return program().isEmpty() && this != IGNITE && hasPutAll();
     }
 
     boolean hasPutAll() {
@@ -240,8 +287,25 @@ public enum SystemUnderTest {
         return artifact;
     }
 
-    /** Returns the additional JVM arguments that this system needs. */
-    List<String> jvmArguments() {
+    /**
+     * Returns the JVM arguments for this system with the given {@code -Xmx} value. The manuals of Hazelcast, Infinispan
+     * and Ignite advise a fixed heap size, so all clustered peers get one.
+     */
+    List<String> jvmArguments(String heap) {
+        List<String> arguments = new ArrayList<>(moduleArguments());
+        if (this != CONCORD && !isLocal()) {
+            arguments.add("-Xms" + heap);
+        }
+        if (this == IGNITE) {
+            arguments.addAll(List.of("-XX:+AlwaysPreTouch", "-Djava.net.preferIPv4Stack=true"));
+        }
+        if (this == REDISSON_LOCAL) {
+            arguments.add("-Dbenchmarks.near=true");
+        }
+        return arguments;
+    }
+
+    private List<String> moduleArguments() {
         return switch (this) {
             case HAZELCAST ->
                 List.of(

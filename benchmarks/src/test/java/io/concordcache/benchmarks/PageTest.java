@@ -3,6 +3,7 @@ package io.concordcache.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.benchmarks.FigureTable.Caveat;
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
 import io.concordcache.benchmarks.member.FixedRateWorkload;
@@ -17,6 +18,8 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
@@ -27,8 +30,9 @@ class PageTest {
             "2026-12-18",
             "2 cores",
             "benchmarks/run --stalls",
+            List.of("Hazelcast 5.7.0: 2 backups"),
             List.of(
-                    new Figure("1 member", "puts", 12_100, Unit.PER_SECOND),
+                    new Figure("1 member", "puts", 12_100, Unit.PER_SECOND, Caveat.UNSETTLED),
                     new Figure("1 member", "median", 73_512.4, Unit.NANOSECONDS),
                     new Figure("3 members", "median", 423_000, Unit.NANOSECONDS),
                     new Figure("3 members", "median", 390_000, Unit.NANOSECONDS)));
@@ -50,17 +54,30 @@ class PageTest {
         assertThat(Page.written(between("puts", "old\n"), Map.of("puts", PUTS))).isEqualTo(between("puts", """
                         |  | puts | median |
                         |---|---|---|
-                        | 1 member | 12,100/s | 73.5 µs |
+                        | 1 member | 12,100/s † | 73.5 µs |
                         | 3 members |  | 390 µs to 423 µs |
 
-                        `benchmarks/run --stalls`, 2026-12-18
+                        > `benchmarks/run --stalls`, 2026-12-18, on 2 cores
+                        > - Hazelcast 5.7.0: 2 backups
                         """));
     }
 
     @Test
-    void machinesAreNamedOnce() {
-        String page = between("machine", "") + between("puts", "") + between("heap", "");
-        assertThat(Page.written(page, Map.of("puts", PUTS, "heap", PUTS))).startsWith(between("machine", "2 cores.\n"));
+    void eachTableNamesItsMachineAndTheConfigurationOfItsPeers() throws IOException {
+        List<String> peers = Stream.concat(
+                        Stream.of("Kryo"),
+                        Stream.of(SystemUnderTest.values())
+                                .filter(system -> system != SystemUnderTest.CONCORD)
+                                .map(system -> system.title().replaceFirst(" .*", "")))
+                .toList();
+        assertThat(Page.read(ROOT.resolve("benchmarks/figures"))).isNotEmpty().allSatisfy((name, table) -> {
+            assertThat(table.machine()).as(name).contains("cores", "JDK");
+            peers.stream()
+                    .filter(table.toMarkdown()::contains)
+                    .forEach(peer -> assertThat(table.configurations())
+                            .as("the configuration of %s in %s", peer, name)
+                            .anyMatch(line -> line.startsWith(peer)));
+        });
     }
 
     @Test
@@ -91,10 +108,13 @@ class PageTest {
         assertThat(sheets.get("others").figures())
                 .contains(
                         new Figure("Concord 0.1.0, leader", "get hit, immutable value, 1 thread", 1, Unit.TIMES),
-                        new Figure("Hazelcast 5.7.0", "get hit, immutable value, 1 thread", 800, Unit.TIMES),
-                        new Figure("Concord 0.1.0, leader", "put, 1 thread, median", 1, Unit.TIMES));
+                        new Figure("Hazelcast 5.7.0", "get hit, immutable value, 1 thread", 800, Unit.TIMES, Caveat.UNSETTLED),
+                        new Figure("Concord 0.1.0, leader", "put, 1 thread, median", 1, Unit.TIMES, Caveat.UNSETTLED));
         assertThat(sheets.get("heap").figures())
                 .contains(new Figure("Hazelcast", "1,000,000 entries", 300, Unit.BYTES));
+        assertThat(sheets.get("others").configurations())
+                .contains(SystemUnderTest.HAZELCAST.configuration("5.7.0"))
+                .noneMatch(line -> line.startsWith("Redisson"));
         assertThat(sheets).doesNotContainKey("growth");
     }
 
@@ -124,8 +144,8 @@ class PageTest {
                 results.setup(), results.systems(), List.of(sample, slower), results.heaps(), results.pauses());
         assertThat(ResultComparison.of(both).get("others").figures())
                 .contains(
-                        new Figure("Concord 0.1.0, client", "put, 1 thread", 2, Unit.TIMES),
-                        new Figure("Concord 0.1.0, client", "put, 1 thread, median", 4, Unit.TIMES));
+                        new Figure("Concord 0.1.0, client", "put, 1 thread", 2, Unit.TIMES, Caveat.UNSETTLED),
+                        new Figure("Concord 0.1.0, client", "put, 1 thread, median", 4, Unit.TIMES, Caveat.UNSETTLED));
     }
 
     private static WorkloadResult done(long... nanos) {
@@ -137,19 +157,39 @@ class PageTest {
     }
 
     @Test
+    void aPercentileOfFewSamplesIsTheMaximum() {
+        Histogram latencies = done(LongStream.range(1, 500).toArray()).latencies();
+        assertThat(Percentiles.figure("put", "p99", latencies, 99).text()).isEqualTo("499 ns (max)");
+        latencies.recordValue(500);
+        assertThat(Percentiles.figure("put", "p99", latencies, 99).text()).isEqualTo("495 ns");
+        assertThat(Percentiles.figure("put", "p99.9", latencies, 99.9).text()).isEqualTo("500 ns (max)");
+    }
+
+    @Test
+    void roundsAreSettledIfAtLeastThreeAgree() {
+        assertThat(new Rounds(List.of(100.0, 100.0)).isSettled()).isFalse();
+        assertThat(new Rounds(List.of(125.0, 100.0, 110.0)).isSettled()).isTrue();
+        assertThat(new Rounds(List.of(126.0, 100.0, 110.0)).isSettled()).isFalse();
+        assertThat(new Rounds(List.of(900.0, 100.0, 110.0, 105.0, 99.0)).isSettled())
+                .isTrue();
+        assertThat(new Rounds(List.of(900.0, 400.0, 200.0, 105.0, 99.0)).isSettled())
+                .isFalse();
+    }
+
+    @Test
     void showsColdStartResultsSideBySide() {
         Map<SystemUnderTest, FixedRateWorkload.Result> part = new EnumMap<>(Map.of(
                 SystemUnderTest.CONCORD, new FixedRateWorkload.Result(done(1000, 1000, 2000), done(100)),
                 SystemUnderTest.HAZELCAST, new FixedRateWorkload.Result(done(500), done(200))));
-        assertThat(new FigureTable("", "", "", ColdStartBenchmark.figures(List.of(part, part), 60, ", busy machine"))
+        assertThat(new FigureTable("", "", "", List.of(), ColdStartBenchmark.figures(List.of(part, part), 60, ", busy machine"))
                         .toMarkdown())
                 .isEqualTo("""
                         |  | Concord, median | Hazelcast, median | Concord, p99 | Hazelcast, p99 |
                         |---|---|---|---|---|
-                        | put, 0 to 30 s, busy machine | 1.00 µs | 500 ns | 2.00 µs | 500 ns |
-                        | put, 30 to 60 s, busy machine | 1.00 µs | 500 ns | 2.00 µs | 500 ns |
-                        | get, 0 to 30 s, busy machine | 100 ns | 200 ns | 100 ns | 200 ns |
-                        | get, 30 to 60 s, busy machine | 100 ns | 200 ns | 100 ns | 200 ns |
+                        | put, 0 to 30 s, busy machine | 1.00 µs | 500 ns | 2.00 µs (max) | 500 ns (max) |
+                        | put, 30 to 60 s, busy machine | 1.00 µs | 500 ns | 2.00 µs (max) | 500 ns (max) |
+                        | get, 0 to 30 s, busy machine | 100 ns | 200 ns | 100 ns (max) | 200 ns (max) |
+                        | get, 30 to 60 s, busy machine | 100 ns | 200 ns | 100 ns (max) | 200 ns (max) |
                         """);
     }
 
@@ -159,15 +199,15 @@ class PageTest {
                 NearCacheBenchmark.Row.READ_AGAIN,
                 new EnumMap<>(Map.of(
                         NearCacheBenchmark.Kind.CONCORD, List.of(900.0, 200.0, 300.0),
-                        NearCacheBenchmark.Kind.HAZELCAST, List.of(90_000.0, 80_000.0, 70_000.0))),
+                        NearCacheBenchmark.Kind.HAZELCAST, List.of(85_000.0, 80_000.0, 70_000.0))),
                 NearCacheBenchmark.Row.FIRST_READS,
                 new EnumMap<>(Map.of(NearCacheBenchmark.Kind.CONCORD, List.of(60_000.0)))));
-        assertThat(new FigureTable("", "", "", NearCacheBenchmark.figures(rounds)).toMarkdown())
+        assertThat(new FigureTable("", "", "", List.of(), NearCacheBenchmark.figures(rounds)).toMarkdown())
                 .isEqualTo("""
                         |  | Concord | Hazelcast |
                         |---|---|---|
-                        | get of a key that was read before, 1 thread | 300 ns | 80.0 µs |
-                        | get of a key that was not read before, 64 threads | 60,000/s |  |
+                        | get of a key that was read before, 1 thread | 300 ns † | 80.0 µs |
+                        | get of a key that was not read before, 64 threads | 60,000/s † |  |
                         """);
     }
 
@@ -178,17 +218,16 @@ class PageTest {
                         "io.concordcache.benchmarks.jmh.OneJvm.get","avgt",1,5,63.000000,1.000000,"ns/op",,,,CONCORD,STRING
                         "io.concordcache.benchmarks.jmh.AnnotatedHit.annotated","avgt",1,5,686.000000,1.000000,"ns/op",,,CONCORD,,
                         "io.concordcache.benchmarks.jmh.AnnotatedHit.get","avgt",1,5,236.000000,1.000000,"ns/op",,,CONCORD,,
-                        "io.concordcache.benchmarks.hibernate.Update.update","sample",1,5,9000.000000,1.000000,"us/op",MEMBER_1,1,,,
-                        "io.concordcache.benchmarks.hibernate.Update.update:p0.50","sample",1,1,1700.000000,NaN,"us/op",MEMBER_1,1,,,
-                        "io.concordcache.benchmarks.hibernate.Update.update:p0.50","sample",1,1,100.000000,NaN,"us/op",NONE,1,,,
+                        "io.concordcache.benchmarks.hibernate.Update.update","avgt",1,5,1600.000000,900.000000,"us/op",MEMBER_1,1,,,
                         """))
                 .containsExactly(
                         new Figure("`get`", "Concord", 63, Unit.NANOSECONDS),
                         new Figure("annotated method hit, overhead over `get`", "Concord", 450, Unit.NANOSECONDS),
                         new Figure(
-                                "Hibernate: cache overhead of a transaction with 1 update",
+                                "Hibernate: transaction with 1 update",
                                 "Concord",
                                 1_600_000,
-                                Unit.NANOSECONDS));
+                                Unit.NANOSECONDS,
+                                Caveat.UNSETTLED));
     }
 }

@@ -12,7 +12,7 @@ public enum CacheKind {
     MEMBER_3,
     /** A single Concord node with default settings. */
     ALONE,
-    /** Ehcache through JCache. */
+    /** Ehcache through JCache, on the heap and by reference. */
     EHCACHE,
     NONE;
 

@@ -13,6 +13,9 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.LogManager;
+import javax.cache.CacheManager;
+import javax.cache.Caching;
+import javax.cache.configuration.MutableConfiguration;
 import org.hibernate.SessionFactory;
 import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
@@ -42,19 +45,27 @@ final class SessionFactoryFixture implements AutoCloseable {
         }
     }
 
-    static Map<String, String> settings(CacheKind kind) {
+    static Map<String, Object> settings(CacheKind kind) {
         return switch (kind) {
             case ALONE -> concord("concord:local");
             case EHCACHE ->
                 Map.of(
                         "hibernate.cache.region.factory_class", "jcache",
-                        "hibernate.javax.cache.provider", "org.ehcache.jsr107.EhcacheCachingProvider",
-                        "hibernate.javax.cache.missing_cache_strategy", "create");
+                        "hibernate.javax.cache.cache_manager", ehcacheOnHeap(),
+                        "hibernate.javax.cache.missing_cache_strategy", "fail");
             default -> Map.of("hibernate.cache.use_second_level_cache", "false");
         };
     }
 
-    private static Map<String, String> concord(String uri) {
+    /** A cache that Hibernate creates has JCache's defaults, with which Ehcache would deserialize every hit. */
+    private static CacheManager ehcacheOnHeap() {
+        CacheManager manager = Caching.getCachingProvider("org.ehcache.jsr107.EhcacheCachingProvider")
+                .getCacheManager();
+        manager.createCache(Item.class.getName(), new MutableConfiguration<>().setStoreByValue(false));
+        return manager;
+    }
+
+    private static Map<String, Object> concord(String uri) {
         return Map.of("hibernate.cache.region.factory_class", "concord", "hibernate.cache.concord.uri", uri);
     }
 
@@ -77,7 +88,7 @@ final class SessionFactoryFixture implements AutoCloseable {
         return uris;
     }
 
-    static SessionFactory open(String url, Map<String, String> settings, String schema) {
+    static SessionFactory open(String url, Map<String, Object> settings, String schema) {
         Map<String, Object> all = new HashMap<>(settings);
         all.put("hibernate.connection.url", url);
         all.put("hibernate.hbm2ddl.auto", schema);

@@ -18,15 +18,15 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Measures a transaction that finds and updates entities. The cache's overhead is the difference from {@code NONE}. */
+/** Measures a transaction that finds and updates entities. */
 @State(Scope.Benchmark)
-@BenchmarkMode(Mode.SampleTime)
+@BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 @Fork(1)
 @Warmup(iterations = 8, time = 2)
-@Measurement(iterations = 5, time = 2)
+@Measurement(iterations = 5, time = 1)
 public class Update {
-    @Param({"MEMBER_1", "NONE"})
+    @Param({"MEMBER_1", "EHCACHE"})
     private CacheKind cache = CacheKind.NONE;
 
     @Param({"1", "100"})

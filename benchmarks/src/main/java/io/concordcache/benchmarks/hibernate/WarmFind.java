@@ -23,11 +23,11 @@ import org.openjdk.jmh.annotations.Warmup;
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Fork(1)
+@Fork(2)
 @Warmup(iterations = 5, time = 2)
 @Measurement(iterations = 5, time = 1)
 public class WarmFind {
-    @Param({"MEMBER_1", "MEMBER_2", "MEMBER_3", "EHCACHE"})
+    @Param({"MEMBER_1", "EHCACHE"})
     private CacheKind cache = CacheKind.NONE;
 
     private @Nullable SessionFactoryFixture opened;

@@ -39,7 +39,7 @@ public class OneJvm {
     private static final int KEYS = 10_000;
     private static final int VALUE_BYTES = 100;
 
-    @Param({"CONCORD", "CAFFEINE_REFERENCE", "CAFFEINE", "EHCACHE", "CACHE2K"})
+    @Param({"CONCORD", "CAFFEINE_NATIVE", "CAFFEINE_REFERENCE", "EHCACHE_REFERENCE", "CACHE2K_REFERENCE"})
     private SystemUnderTest system = SystemUnderTest.CONCORD;
 
     @Param({"STRING", "LIST"})

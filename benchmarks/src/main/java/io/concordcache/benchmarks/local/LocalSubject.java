@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A single-JVM JCache provider. */
 public abstract class LocalSubject implements Subject {
+    private static final String CACHE2K = "org.cache2k.jcache.provider.JCacheProvider";
+
     private final String provider;
     private final boolean byValue;
     private @Nullable CacheManager manager;
@@ -45,22 +47,24 @@ public abstract class LocalSubject implements Subject {
         }
     }
 
+    /** Ehcache with store-by-reference, which is the default of a heap tier outside of JCache. */
+    public static final class EhcacheByReference extends LocalSubject {
+        public EhcacheByReference() {
+            super("org.ehcache.jsr107.EhcacheCachingProvider", false);
+        }
+    }
+
     /** cache2k with store-by-value. */
     public static final class Cache2k extends LocalSubject {
         public Cache2k() {
-            super("org.cache2k.jcache.provider.JCacheProvider", true);
+            super(CACHE2K, true);
         }
+    }
 
-        /** Lifts cache2k's default bound of 2,000 entries. */
-        @Override
-        MutableConfiguration<String, Object> unbounded() {
-            ExtendedMutableConfiguration<String, Object> configuration = new ExtendedMutableConfiguration<>();
-            configuration.setCache2kConfiguration(Cache2kBuilder.of(String.class, Object.class)
-                    .entryCapacity(Long.MAX_VALUE)
-                    .with(JCacheConfig.class, standard -> standard.copyAlwaysIfRequested(true))
-                    .config());
-            configuration.setStoreByValue(true);
-            return configuration;
+    /** cache2k with store-by-reference. */
+    public static final class Cache2kByReference extends LocalSubject {
+        public Cache2kByReference() {
+            super(CACHE2K, false);
         }
     }
 
@@ -74,10 +78,25 @@ public abstract class LocalSubject implements Subject {
         if (manager == null) {
             throw new IllegalStateException("not started");
         }
-        return new JCacheAdapter(manager.createCache(type.name(), unbounded()));
+        // cache2k does not accept array types
+        Class<?> declared = type.javaType().isArray() ? Object.class : type.javaType();
+        return new JCacheAdapter(manager.createCache(type.name(), unbounded(declared)));
     }
 
-    MutableConfiguration<String, Object> unbounded() {
-        return new MutableConfiguration<String, Object>().setStoreByValue(byValue);
+    /** Declares the types, so that a provider need not copy immutable keys and values. */
+    private <V> MutableConfiguration<String, V> unbounded(Class<V> type) {
+        MutableConfiguration<String, V> configuration =
+                provider.equals(CACHE2K) ? unboundedCache2k(type) : new MutableConfiguration<>();
+        return configuration.setTypes(String.class, type).setStoreByValue(byValue);
+    }
+
+    /** Lifts cache2k's default bound on the number of entries. */
+    private <V> MutableConfiguration<String, V> unboundedCache2k(Class<V> type) {
+        ExtendedMutableConfiguration<String, V> configuration = new ExtendedMutableConfiguration<>();
+        configuration.setCache2kConfiguration(Cache2kBuilder.of(String.class, type)
+                .entryCapacity(Long.MAX_VALUE)
+                .with(JCacheConfig.class, standard -> standard.copyAlwaysIfRequested(byValue))
+                .config());
+        return configuration;
     }
 }

@@ -2,6 +2,7 @@ package io.concordcache.benchmarks.shards;
 
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
+import io.concordcache.benchmarks.Percentiles;
 import io.concordcache.benchmarks.shards.ServerLauncher.Server;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Topology;
@@ -48,7 +49,7 @@ final class RebalanceBenchmark {
                     new Figure("calls", column, (double) latencies.getTotalCount(), Unit.COUNT),
                     new Figure("failed calls", column, failures.doubleValue(), Unit.COUNT),
                     new Figure("stale or missing values", column, wrongReads.doubleValue(), Unit.COUNT),
-                    new Figure("p99", column, (double) latencies.getValueAtPercentile(99), Unit.NANOSECONDS),
+                    Percentiles.figure("p99", column, latencies, 99),
                     new Figure("longest call", column, (double) latencies.getMaxValue(), Unit.NANOSECONDS));
         }
     }

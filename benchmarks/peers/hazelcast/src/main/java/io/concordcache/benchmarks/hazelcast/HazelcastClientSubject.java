@@ -19,8 +19,8 @@ import javax.cache.Caching;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Hazelcast JCache client whose caches have the same backup count as the members'. It has a near cache if the
- * property {@code benchmarks.near} is true.
+ * A Hazelcast JCache client whose caches have the same backup count as the members'. It has a near cache unless the
+ * property {@code benchmarks.near} is false.
  */
 public final class HazelcastClientSubject implements Subject {
     private @Nullable CacheManager manager;
@@ -31,7 +31,9 @@ public final class HazelcastClientSubject implements Subject {
         ClientConfig config = new ClientConfig().setClusterName(HazelcastSubject.CLUSTER);
         config.setProperty("hazelcast.logging.type", "none");
         seat.ports().forEach(port -> config.getNetworkConfig().addAddress(NodeAssignment.HOST + ":" + port));
-        if (Boolean.getBoolean("benchmarks.near")) {
+        config.getNetworkConfig().getAutoDetectionConfig().setEnabled(false);
+        HazelcastSubject.tune(config.getSerializationConfig());
+        if (Boolean.parseBoolean(System.getProperty("benchmarks.near", "true"))) {
             for (ValueType type : ValueType.values()) {
                 config.addNearCacheConfig(
                         new NearCacheConfig(type.name()).setInMemoryFormat(InMemoryFormat.OBJECT)); // the faster format

@@ -6,6 +6,7 @@ import com.hazelcast.config.CacheSimpleConfig;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.EvictionPolicy;
 import com.hazelcast.config.JoinConfig;
+import com.hazelcast.config.SerializationConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.concordcache.benchmarks.member.CacheAdapter;
@@ -41,8 +42,10 @@ public final class HazelcastSubject implements JCacheSubject {
         config.setClusterName(CLUSTER);
         config.setProperty("hazelcast.logging.type", "none")
                 .setProperty("hazelcast.phone.home.enabled", "false")
+                .setProperty("hazelcast.socket.bind.any", "false")
                 .setProperty("hazelcast.shutdownhook.enabled", "false")
                 .setProperty("hazelcast.initial.min.cluster.size", String.valueOf(seat.members()));
+        tune(config.getSerializationConfig());
         config.getNetworkConfig().setPort(seat.port()).setPortAutoIncrement(false);
         config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface(NodeAssignment.HOST);
         JoinConfig join = config.getNetworkConfig().getJoin();
@@ -62,6 +65,11 @@ public final class HazelcastSubject implements JCacheSubject {
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
         return started;
+    }
+
+    /** Follows the "Performance Tips" of Hazelcast's manual. Members and clients must agree on the byte order. */
+    static void tune(SerializationConfig serialization) {
+        serialization.setAllowUnsafe(true).setUseNativeByteOrder(true);
     }
 
     @Override

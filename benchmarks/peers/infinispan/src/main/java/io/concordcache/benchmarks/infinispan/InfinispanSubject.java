@@ -5,7 +5,6 @@ import io.concordcache.benchmarks.member.JCacheSubject;
 import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.benchmarks.member.ValueType;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -13,11 +12,11 @@ import java.util.stream.Collectors;
 import javax.cache.Caching;
 import javax.cache.configuration.CompleteConfiguration;
 import org.infinispan.Cache;
-import org.infinispan.commons.marshall.JavaSerializationMarshaller;
 import org.infinispan.configuration.cache.CacheMode;
 import org.infinispan.configuration.cache.Configuration;
 import org.infinispan.configuration.cache.ConfigurationBuilder;
 import org.infinispan.configuration.global.GlobalConfigurationBuilder;
+import org.infinispan.context.Flag;
 import org.infinispan.jcache.embedded.ConfigurationAdapter;
 import org.infinispan.jcache.embedded.JCache;
 import org.infinispan.jcache.embedded.JCacheManager;
@@ -50,10 +49,6 @@ public final class InfinispanSubject implements JCacheSubject {
                 .initialClusterSize(seat.members())
                 .initialClusterTimeout(1, TimeUnit.MINUTES)
                 .addProperty(JGroupsTransport.CONFIGURATION_FILE, "benchmarks-tcp.xml");
-        global.serialization()
-                .marshaller(new JavaSerializationMarshaller())
-                .allowList()
-                .addClasses(ArrayList.class);
         global.jmx().disable();
         global.metrics().gauges(false);
         DefaultCacheManager started = new DefaultCacheManager(global.build());
@@ -66,7 +61,9 @@ public final class InfinispanSubject implements JCacheSubject {
 
     @Override
     public CacheAdapter open(ValueType type) {
-        return new Replicated(Objects.requireNonNull(manager, "not started").getCache(type.name()));
+        Cache<String, Object> cache =
+                Objects.requireNonNull(manager, "not started").getCache(type.name());
+        return new Replicated(cache, cache.getAdvancedCache().withFlags(Flag.IGNORE_RETURN_VALUES));
     }
 
     /** The steps of {@code JCacheManager.createCache}, on the running manager and with a replicated base configuration. */
@@ -79,7 +76,8 @@ public final class InfinispanSubject implements JCacheSubject {
         return new JCache<>(started.<String, String>getCache(name).getAdvancedCache(), jcache, adapter);
     }
 
-    private record Replicated(Cache<String, Object> cache) implements CacheAdapter {
+    /** Like JCache's put, the writer does not fetch the previous value. */
+    private record Replicated(Cache<String, Object> cache, Cache<String, Object> writer) implements CacheAdapter {
         @Override
         public @Nullable Object get(String key) {
             return cache.get(key);
@@ -87,12 +85,12 @@ public final class InfinispanSubject implements JCacheSubject {
 
         @Override
         public void put(String key, Object value) {
-            cache.put(key, value);
+            writer.put(key, value);
         }
 
         @Override
         public void putAll(Map<String, Object> entries) {
-            cache.putAll(entries);
+            writer.putAll(entries);
         }
     }
 }

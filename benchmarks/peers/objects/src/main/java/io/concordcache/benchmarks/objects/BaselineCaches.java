@@ -1,26 +1,37 @@
 package io.concordcache.benchmarks.objects;
 
-import com.esotericsoftware.kryo.Kryo;
-import com.esotericsoftware.kryo.io.Input;
-import com.esotericsoftware.kryo.io.Output;
-import com.esotericsoftware.kryo.util.DefaultInstantiatorStrategy;
 import com.hazelcast.cache.HazelcastCachingProvider;
 import com.hazelcast.client.HazelcastClient;
 import com.hazelcast.client.config.ClientConfig;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.InMemoryFormat;
 import com.hazelcast.config.NearCacheConfig;
+import com.hazelcast.config.SerializerConfig;
 import com.hazelcast.core.Hazelcast;
+import io.concordcache.benchmarks.JarVersions;
 import io.concordcache.benchmarks.member.NodeAssignment;
+import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntFunction;
+import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.Caching;
+import javax.cache.configuration.MutableConfiguration;
 import org.jspecify.annotations.Nullable;
-import org.objenesis.strategy.StdInstantiatorStrategy;
 
 /** Creates the baselines for Concord's hits. */
 final class BaselineCaches {
     private BaselineCaches() {}
+
+    static List<String> configurations() {
+        return List.of(
+                "Hazelcast " + JarVersions.find("hazelcast-")
+                        + ": JCache client of one member, its JVM options. The near cache has the `OBJECT` format by"
+                        + " reference, and `BINARY` by value, with Kryo for the orders, the page and the posts, and"
+                        + " Java serialization for the security context",
+                "Ehcache " + JarVersions.find("ehcache-") + ": JCache, unbounded heap tier, by reference",
+                "Kryo " + JarVersions.find("kryo-") + ": registered classes, reference tracking only for cycles");
+    }
 
     /**
      * Starts one member and returns a client of it. Caches whose names start with an in-memory format get a near cache
@@ -35,10 +46,21 @@ final class BaselineCaches {
         config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface(NodeAssignment.HOST);
         config.getNetworkConfig().getJoin().getAutoDetectionConfig().setEnabled(false);
         config.getNetworkConfig().getJoin().getMulticastConfig().setEnabled(false);
+        config.getSerializationConfig().setAllowUnsafe(true).setUseNativeByteOrder(true);
         Hazelcast.newHazelcastInstance(config);
 
         ClientConfig client = new ClientConfig().setProperty("hazelcast.logging.type", "none");
         client.getNetworkConfig().addAddress(NodeAssignment.HOST + ":" + port);
+        client.getNetworkConfig().getAutoDetectionConfig().setEnabled(false);
+        client.getSerializationConfig().setAllowUnsafe(true).setUseNativeByteOrder(true);
+        // Java serialization is Hazelcast's slowest format, and Compact serialization cannot represent cycles.
+        int typeId = 1;
+        for (Shape shape : List.of(Shape.RECORD, Shape.BEAN, Shape.PAGE, Shape.GRAPH)) {
+            client.getSerializationConfig()
+                    .addSerializerConfig(new SerializerConfig()
+                            .setTypeClass(shape.value.apply(0).getClass())
+                            .setImplementation(new KryoSerializer(shape, typeId++)));
+        }
         for (InMemoryFormat format : new InMemoryFormat[] {InMemoryFormat.BINARY, InMemoryFormat.OBJECT}) {
             client.addNearCacheConfig(new NearCacheConfig(format + "*").setInMemoryFormat(format));
         }
@@ -50,30 +72,17 @@ final class BaselineCaches {
                                 HazelcastClient.newHazelcastClient(client)));
     }
 
-    static CacheManager ehcache() {
+    static Cache<Object, Object> ehcacheOnHeap(String name) {
         return Caching.getCachingProvider("org.ehcache.jsr107.EhcacheCachingProvider")
-                .getCacheManager();
+                .getCacheManager()
+                .createCache(name, new MutableConfiguration<>().setStoreByValue(false));
     }
 
-    /**
-     * Returns a function that only deserializes values. Classes are registered, and reference tracking is off unless
-     * the shape has cycles.
-     */
+    /** Returns a function that only deserializes values. */
     static IntFunction<@Nullable Object> kryo(Shape shape) {
-        Kryo kryo = new Kryo();
-        kryo.setReferences(shape == Shape.GRAPH);
-        kryo.setInstantiatorStrategy(new DefaultInstantiatorStrategy(new StdInstantiatorStrategy()));
-        Shape.CLASSES.forEach(kryo::register);
+        KryoSerializer serializer = new KryoSerializer(shape, 1);
         byte[][] values = new byte[HitMeasurement.KEYS][];
-        for (int i = 0; i < values.length; i++) {
-            Output out = new Output(1024, -1);
-            kryo.writeClassAndObject(out, shape.value.apply(i));
-            values[i] = out.toBytes();
-        }
-        Input in = new Input();
-        return i -> {
-            in.setBuffer(values[i]);
-            return kryo.readClassAndObject(in);
-        };
+        Arrays.setAll(values, i -> serializer.write(shape.value.apply(i)));
+        return i -> serializer.read(values[i]);
     }
 }

@@ -2,6 +2,7 @@ package io.concordcache.benchmarks.objects;
 
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.FigureTable.Unit;
+import io.concordcache.benchmarks.Rounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -51,6 +52,6 @@ final class HitMeasurement {
 
     /** Returns the median over the rounds. */
     Figure figure() {
-        return new Figure(row, column, rounds.stream().sorted().toList().get(rounds.size() / 2), Unit.NANOSECONDS);
+        return new Rounds(rounds).figure(row, column, Unit.NANOSECONDS);
     }
 }

@@ -80,8 +80,8 @@ public final class ObjectHitBenchmark {
             System.err.println("round " + round + " of " + ROUNDS);
             cells.forEach(cell -> cell.measure(SLICE_NANOS));
         }
-        write(gets, results.resolve("objects.tsv"));
-        write(adapters, results.resolve("adapters.tsv"));
+        write(gets, BaselineCaches.configurations(), results.resolve("objects.tsv"));
+        write(adapters, List.of(), results.resolve("adapters.tsv"));
     }
 
     private static List<Integer> freePorts() throws IOException {
@@ -101,7 +101,7 @@ public final class ObjectHitBenchmark {
             cells.add(get(shape, "client", client, "client-"));
             cells.add(get(shape, "Hazelcast near cache, by value", hazelcast, "BINARY-"));
             cells.add(get(shape, "Hazelcast near cache, by reference", hazelcast, "OBJECT-"));
-            cells.add(get(shape, "Ehcache by value", BaselineCaches.ehcache(), ""));
+            cells.add(get(shape, "Ehcache on heap", BaselineCaches.ehcacheOnHeap(shape.name())));
             if (shape.isOfValue() && shape != Shape.STRING && shape != Shape.SECURITY) {
                 cells.add(new HitMeasurement(shape, "Kryo deserialization only", BaselineCaches.kryo(shape)));
             }
@@ -110,7 +110,10 @@ public final class ObjectHitBenchmark {
     }
 
     private static HitMeasurement get(Shape shape, String column, CacheManager manager, String prefix) {
-        Cache<Object, Object> cache = manager.createCache(prefix + shape, new MutableConfiguration<>());
+        return get(shape, column, manager.createCache(prefix + shape, new MutableConfiguration<>()));
+    }
+
+    private static HitMeasurement get(Shape shape, String column, Cache<Object, Object> cache) {
         Map<Object, Object> entries = new HashMap<>();
         for (int i = 0; i < HitMeasurement.KEYS; i++) {
             entries.put(shape.key.apply(i), shape.value.apply(i));
@@ -137,9 +140,9 @@ public final class ObjectHitBenchmark {
         return cells;
     }
 
-    private static void write(List<HitMeasurement> cells, Path file) throws IOException {
+    private static void write(List<HitMeasurement> cells, List<String> configurations, Path file) throws IOException {
         FigureTable sheet = FigureTable.now(
-                COMMAND, cells.stream().map(HitMeasurement::figure).toList());
+                COMMAND, configurations, cells.stream().map(HitMeasurement::figure).toList());
         Files.writeString(file, sheet.toText());
         System.out.println(sheet.toMarkdown());
     }

@@ -16,9 +16,13 @@ import org.jspecify.annotations.Nullable;
 import org.redisson.Redisson;
 import org.redisson.api.RMap;
 import org.redisson.api.RedissonClient;
+import org.redisson.api.options.LocalCachedMapOptions;
 import org.redisson.config.Config;
 
-/** Redisson: a client of one redis-server, which the first member starts. */
+/**
+ * Redisson: a client of one redis-server, which the first member starts. If the property {@code benchmarks.near} is
+ * true, it has the local cache that Redisson's manual advises for maps that are mostly read.
+ */
 public final class RedissonSubject implements Subject {
     private static final long TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -72,7 +76,12 @@ public final class RedissonSubject implements Subject {
 
     @Override
     public CacheAdapter open(ValueType type) {
-        return new Remote(Objects.requireNonNull(client, "not started").getMap(type.name()));
+        RedissonClient started = Objects.requireNonNull(client, "not started");
+        if (Boolean.getBoolean("benchmarks.near")) {
+            return new Remote(started.getLocalCachedMap(LocalCachedMapOptions.<String, Object>name(type.name())
+                    .syncStrategy(LocalCachedMapOptions.SyncStrategy.UPDATE)));
+        }
+        return new Remote(started.getMap(type.name()));
     }
 
     @Override
