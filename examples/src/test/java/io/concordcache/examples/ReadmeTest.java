@@ -93,18 +93,17 @@ class ReadmeTest {
         }
     }
 
-    /** Uses fewer requests than the manual, and a small trace. */
+    /** Uses fewer requests than the manual. */
     @Test
     @Tag("slow")
-    void eachReplayOfTheManualRuns(@TempDir Path temporary) throws IOException {
-        Path trace = Files.write(temporary.resolve("web.trace"), new byte[4_000]);
+    void eachReplayOfTheManualRuns() {
         Pattern command = Pattern.compile("(?m)^examples/run replay (.*)$");
         List<String> replays = PAGES.stream()
                 .flatMap(page -> command.matcher(read(ROOT.resolve(page))).results())
                 .map(found -> found.group(1))
                 .toList();
         assertThat(replays).hasSizeGreaterThan(2).allSatisfy(options -> {
-            String small = options.replace("500000", "500").replace("web.trace.xz", trace.toString());
+            String small = options.replace("500000", "500");
             ByteArrayOutputStream printed = new ByteArrayOutputStream();
             assertThat(Replay.run(new PrintStream(printed, true, StandardCharsets.UTF_8), small.split(" ")))
                     .as("%s prints %s", options, printed)
