@@ -104,11 +104,22 @@ final class NearCacheApplication {
     private void measure(String shape, int entries, IntFunction<Object> value) {
         readAll(filled(shape, entries, value), entries);
         long counted = memory.use().nearCacheBytes();
-        long before = liveBytes();
+        long before = liveBytesWithoutBuffers();
         manager.getCache(shape, String.class, Object.class).close(); // no variable keeps its empty tables
-        long freed = before - liveBytes();
+        long freed = before - liveBytesWithoutBuffers();
         System.out.println("shape " + shape + " " + counted + " " + freed + " "
                 + memory.use().nearCacheBytes());
+    }
+
+    /** Excludes the log, which a background thread may purge between two measurements. */
+    private long liveBytesWithoutBuffers() {
+        while (true) {
+            long buffers = memory.use().bufferBytes();
+            long live = liveBytes();
+            if (memory.use().bufferBytes() == buffers) {
+                return live - buffers;
+            }
+        }
     }
 
     private static long liveBytes() {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.cache.Cache;
@@ -30,6 +31,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NearCacheMemoryTest {
     private static final String VALUE = "x".repeat(32 << 10);
 
+    /** A client empties its near caches when its lease expires, which by default takes a pause of under a second. */
+    private static final String LONG_LEASE = "&read-lease=10m";
+
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
 
     @TempDir
@@ -41,10 +45,10 @@ class NearCacheMemoryTest {
     }
 
     /** Starts a cluster of one member, and returns the URI for its clients. */
-    private String server() throws IOException {
+    private String server(String settings) throws IOException {
         List<String> address = RolesFixture.freeAddresses().subList(0, 1);
-        var unused = RolesFixture.startMembers(provider, address, "");
-        return "concord://" + address.get(0) + "?operation-timeout=30s";
+        var unused = RolesFixture.startMembers(provider, address, settings);
+        return "concord://" + address.get(0) + "?operation-timeout=30s" + settings;
     }
 
     private CacheManager open(RolesFixture.Role role, String settings) throws IOException {
@@ -53,7 +57,7 @@ class NearCacheMemoryTest {
             case MEMBER ->
                 RolesFixture.startMembers(provider, RolesFixture.freeAddresses(), "&" + settings)
                         .get(0);
-            case CLIENT -> provider.getCacheManager(URI.create(server() + "&" + settings), null);
+            case CLIENT -> provider.getCacheManager(URI.create(server(LONG_LEASE) + "&" + settings), null);
         };
     }
 
@@ -76,6 +80,11 @@ class NearCacheMemoryTest {
         return manager.unwrap(StoreHolder.class).store().memory();
     }
 
+    /** A background thread purges the log. While it lags, the log takes its bytes from the near caches. */
+    private static void awaitLogPurge(MemoryBudget memory) {
+        await().pollInterval(Duration.ofMillis(1)).until(() -> memory.use().bufferBytes() <= memory.bufferLimit());
+    }
+
     /** Compressed values are small in the replica but large in a near cache. */
     @ParameterizedTest
     @EnumSource(RolesFixture.Role.class)
@@ -95,18 +104,18 @@ class NearCacheMemoryTest {
     void anIdleNearCacheShrinksAsTheDataGrows() throws IOException {
         CacheManager manager = open(RolesFixture.Role.SINGLE, "memory.max=4MB&caches.idle.compression=lz4");
         MemoryBudget memory = memory(manager);
-        Cache<Integer, String> idle = filled(manager, "idle", 100);
-        readAll(idle, 100);
+        readAll(filled(manager, "idle", 100), 100);
         assertThat(memory.use().nearCacheBytes()).isGreaterThan(3 << 20);
 
-        var unused = filled(manager, "growing", 80);
+        Cache<Integer, String> growing = filled(manager, "growing", 0);
+        for (int key = 0; key < 80; key++) {
+            growing.put(key, VALUE);
+            awaitLogPurge(memory);
+        }
 
-        // It may be empty: the buffers of the writes can take all spare bytes for a moment.
-        assertThat(memory.use().nearCacheBytes()).isLessThan(3 << 19);
-        await().untilAsserted(() -> {
-            readAll(idle, 100);
-            assertThat(memory.use().nearCacheBytes()).isBetween(1L, memory.nearCacheLimit());
-        });
+        assertThat(memory.use().nearCacheBytes())
+                .isBetween(1L, memory.nearCacheLimit())
+                .isLessThan(3 << 19);
     }
 
     private List<String> run(String heap, String... arguments) throws IOException, InterruptedException {
@@ -136,7 +145,7 @@ class NearCacheMemoryTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theCountIsWithin15PercentOfTheHeap(boolean isClient) throws Exception {
-        String uri = (isClient ? server() + "&" : "concord:local?") + "caches.compressed.compression=lz4";
+        String uri = (isClient ? server(LONG_LEASE) + "&" : "concord:local?") + "caches.compressed.compression=lz4";
 
         List<String[]> shapes = run("-Xmx256m", "measure", uri).stream()
                 .filter(line -> line.startsWith("shape ") && !line.contains("warm-up"))
@@ -155,7 +164,7 @@ class NearCacheMemoryTest {
     @ValueSource(booleans = {false, true})
     void twentyCachesOfLargeValuesDoNotExhaustASmallHeap(boolean isClient) throws Exception {
         List<String> output = isClient
-                ? run("-Xmx128m", "flood", server(), "10000")
+                ? run("-Xmx128m", "flood", server(""), "10000")
                 : run("-Xmx256m", "flood", "concord:local", "10000");
 
         assertThat(output).anyMatch(line -> line.startsWith("near "));
