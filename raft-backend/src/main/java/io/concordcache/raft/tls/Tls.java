@@ -83,10 +83,10 @@ public final class Tls implements AutoCloseable {
         return socket;
     }
 
-    /** Performs the server-side handshake. Blocks. */
+    /** Performs the server-side handshake. Blocks. The caller closes the accepted socket, also after a failure. */
     public SSLSocket accept(Socket accepted) throws IOException {
         SSLSocket socket = (SSLSocket) context.getSocketFactory()
-                .createSocket(accepted, accepted.getInetAddress().getHostAddress(), accepted.getPort(), true);
+                .createSocket(accepted, accepted.getInetAddress().getHostAddress(), accepted.getPort(), false);
         socket.setUseClientMode(false);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setProtocols(PROTOCOLS.toArray(new String[0]));

@@ -80,13 +80,13 @@ class BadCertificatesIT extends BadInputFixture {
 
     /** Tries the handshake both as a link and as HTTP/2. */
     private static void assertHandshakeFails(TestCa.Issued issued, String... protocols) throws Exception {
+        SSLContext context = context(issued);
         for (boolean link : new boolean[] {true, false}) {
             try (RawPeer peer = RawPeer.silent(securedMember)) {
                 if (link) {
                     peer.write(RawPeer.MAGIC_TLS);
                 }
-                SSLSocket socket = (SSLSocket) context(issued)
-                        .getSocketFactory()
+                SSLSocket socket = (SSLSocket) context.getSocketFactory()
                         .createSocket(peer.socket(), securedMember.host(), securedMember.port(), true);
                 socket.setEnabledProtocols(protocols);
                 // With TLS 1.3 the client finishes the handshake before the server has checked its certificate.

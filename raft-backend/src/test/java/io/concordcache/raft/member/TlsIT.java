@@ -30,8 +30,11 @@ import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +42,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.SSLException;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -148,6 +153,56 @@ class TlsIT {
                 client().with(TlsSettings.pem(foreign.certificate(), foreign.key(), right.trust())),
                 "TLS with 127.0.0.",
                 "certificate");
+    }
+
+    /** Connects to a member through a socket that is slow to send, like that of a process without enough CPU. */
+    private static Socket slowSocket(Member to, Duration perWrite) throws IOException {
+        Socket socket = new Socket(to.host(), to.port()) {
+            @Override
+            public OutputStream getOutputStream() throws IOException {
+                return new FilterOutputStream(super.getOutputStream()) {
+                    @Override
+                    public void write(byte[] bytes, int from, int length) throws IOException {
+                        LockSupport.parkNanos(perWrite.toNanos());
+                        out.write(bytes, from, length);
+                    }
+                };
+            }
+        };
+        socket.setTcpNoDelay(true);
+        return socket;
+    }
+
+    /** The member rejects the certificate while the client has yet to send the rest of its handshake. */
+    @Test
+    void aSlowClientLearnsThatItsCertificateIsRefused() throws Exception {
+        TestCa namesake = new TestCa("authority"); // a client presents only certificates of a requested issuer
+        TlsSettings foreign = namesake.write(own.resolve("foreign"), namesake.issue("client"));
+        Path trust = issuedTo("client").trust();
+        Member to = members.get(0);
+        try (Tls tls = Tls.open(TlsSettings.pem(foreign.certificate(), foreign.key(), trust));
+                Socket socket = slowSocket(to, Duration.ofMillis(100))) {
+            socket.getOutputStream().write(RawPeer.MAGIC_TLS);
+
+            assertThatThrownBy(() -> tls.connect(socket, to.host(), to.port())
+                            .getInputStream()
+                            .read())
+                    .isInstanceOf(SSLException.class)
+                    .hasMessageContaining("Received fatal alert");
+        }
+    }
+
+    @Test
+    void aHandshakeMayTakeFourSeconds() throws Exception {
+        try (RawPeer peer = RawPeer.silent(members.get(0))) {
+            peer.socket().setSoTimeout(30_000);
+            long start = System.nanoTime();
+
+            peer.write(RawPeer.MAGIC_TLS);
+
+            assertThat(peer.isCutOff()).isTrue();
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofSeconds(4));
+        }
     }
 
     @Test

@@ -17,8 +17,14 @@ public final class Handshake {
     /** The first bytes of a TLS link, sent before the TLS handshake; the peer echoes them inside TLS. */
     static final byte[] MAGIC_TLS = {'C', 'N', 'C', 2};
 
-    /** The timeout of the TLS handshake, on either side. */
-    public static final int MILLIS = 2000;
+    /**
+     * How long a member allows for a whole inbound handshake. It includes the work of the peer, whose JVM may still
+     * have to load its TLS classes.
+     */
+    public static final int ACCEPT_MILLIS = 4000;
+
+    /** The connecting side's timeout for each response. An election may wait this long for an appender to stop. */
+    private static final int RESPONSE_MILLIS = 2000;
 
     private Handshake() {}
 
@@ -39,7 +45,7 @@ public final class Handshake {
 
     private static Socket secure(Socket socket, InetSocketAddress address, Tls tls) throws IOException {
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(MILLIS);
+        socket.setSoTimeout(RESPONSE_MILLIS);
         socket.getOutputStream().write(MAGIC_TLS);
         try {
             Socket secured = tls.connect(socket, address.getHostString(), address.getPort());

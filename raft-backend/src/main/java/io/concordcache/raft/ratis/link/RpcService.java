@@ -49,8 +49,6 @@ public final class RpcService {
      */
     private static final long KEEP_ALIVE_SECONDS = 30;
 
-    /** The timeout of the TLS and HTTP/2 handshakes. */
-    private static final long HANDSHAKE_SECONDS = 4;
     /** Connections without a call are closed after this long; clients reconnect on demand. */
     private static final long IDLE_HOURS = 1;
     /** A client has one open call for each cache that it subscribes to. */
@@ -179,7 +177,7 @@ public final class RpcService {
         return (builder, types) -> (tls == null ? builder : builder.sslContext(GrpcTls.server(tls)))
                 .intercept(new AuthInterceptor(members))
                 .addService(service)
-                .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
+                .handshakeTimeout(Handshake.ACCEPT_MILLIS, TimeUnit.MILLISECONDS)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .maxConnectionIdle(IDLE_HOURS, TimeUnit.HOURS)

@@ -19,6 +19,7 @@ import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -36,6 +37,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -157,16 +159,23 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
                 : "this member accepts only TLS; set tls.enabled and the related tls settings here too";
         onHandshakeThread(channel, () -> {
             channel.write(Link.refusal(why));
-            channel.shutdownOutput();
-            // Drain the socket: closing it with unread bytes resets the connection, which may discard the refusal.
-            byte[] rest = new byte[1 << 10];
-            for (int read = 0;
-                    read >= 0;
-                    read = channel.socket().getInputStream().read(rest)) {
-                LOG.trace("discarded {} bytes of a refused connection", read);
-            }
+            drain(channel);
             return channel.socket()::close;
         });
+    }
+
+    /**
+     * Reads until a refused peer disconnects. Closing first would reset the connection, and a peer that is still
+     * writing would see a broken pipe instead of the refusal.
+     */
+    private static void drain(SocketChannel channel) {
+        try {
+            channel.shutdownOutput();
+            long discarded = channel.socket().getInputStream().transferTo(OutputStream.nullOutputStream());
+            LOG.trace("discarded {} bytes of a refused connection", discarded);
+        } catch (IOException e) {
+            LOG.debug("a refused connection did not end cleanly", e);
+        }
     }
 
     private interface HandshakeStep {
@@ -192,10 +201,14 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
         try {
             executor.execute(() -> {
                 try {
-                    Future<?> late = timer.schedule(() -> close(channel), Handshake.MILLIS, TimeUnit.MILLISECONDS);
+                    Future<?> late =
+                            timer.schedule(() -> close(channel), Handshake.ACCEPT_MILLIS, TimeUnit.MILLISECONDS);
                     Continuation then;
                     try {
                         then = start.run();
+                    } catch (SSLException e) {
+                        drain(channel);
+                        throw e;
                     } finally {
                         late.cancel(false);
                     }
@@ -204,8 +217,8 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
                     REFUSED.warn(
                             "refused a connection from {}: {}",
                             channel.socket().getRemoteSocketAddress(),
-                            e instanceof ClosedChannelException
-                                    ? "no handshake within " + Handshake.MILLIS + " ms"
+                            e instanceof ClosedChannelException || e.getCause() instanceof ClosedChannelException
+                                    ? "no handshake within " + Handshake.ACCEPT_MILLIS + " ms"
                                     : String.valueOf(e.getMessage()));
                     close(channel);
                 } finally {

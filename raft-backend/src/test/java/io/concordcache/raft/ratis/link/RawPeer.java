@@ -54,9 +54,8 @@ public final class RawPeer implements Closeable {
 
     /** Connects and performs the link handshake over TLS. */
     public static RawPeer greeted(Member to, TlsSettings as) throws IOException {
-        RawPeer peer = silent(to);
-        peer.out.write(Handshake.MAGIC_TLS);
-        try (Tls tls = Tls.open(as)) {
+        try (Tls tls = Tls.open(as)) { // first, because the member limits the time for a handshake
+            RawPeer peer = silent(to).write(Handshake.MAGIC_TLS);
             RawPeer secured = new RawPeer(tls.connect(peer.socket, to.host(), to.port()));
             assertThat(secured.in.readNBytes(Handshake.MAGIC_TLS.length)).isEqualTo(Handshake.MAGIC_TLS);
             return secured;
