@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.tls.TestCa;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -17,10 +18,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HeartbeatIT {
     private static final TestCa AUTHORITY = new TestCa("authority");
 
-    /** The entry takes two seconds to reach a follower, as with a slow network, or with TLS in a JVM that has just started. */
+    /**
+     * The entry takes two seconds to reach a follower, as with a slow network. With TLS it must wait for the handshake
+     * of the heartbeat connection, which is slow on a busy machine.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @SuppressWarnings("try") // the proxies are only there
     void anEntryThatOutlastsTheElectionTimeoutCausesNoElection(boolean hasTls) throws Exception {
         List<Member> ports = LocalCluster.freeMembers("m1", "m2", "m3", "l1", "l2", "l3");
         List<Member> members = ports.subList(0, 3);
@@ -35,10 +38,13 @@ class HeartbeatIT {
             long cache = TextCache.create(cluster.store("m1"));
             MemberStore leader = cluster.store(cluster.leader());
             long term = leader.admin().status().term();
+            List<SlowProxy> proxies = List.of(one, two, three);
+            proxies.forEach(proxy -> proxy.delayNextHandshake(Duration.ofMillis(500)));
 
             TextCache.put(leader, cache, "k", "x".repeat(3_000_000));
 
             assertThat(leader.admin().status().term()).isEqualTo(term);
+            assertThat(proxies).extracting(SlowProxy::bytesDuringDelay).allMatch(bytes -> bytes < 100_000);
             assertThat(TextCache.get(cluster.follower(), cache, "k", ReadLevel.LINEARIZABLE))
                     .hasSize(3_000_000);
         }

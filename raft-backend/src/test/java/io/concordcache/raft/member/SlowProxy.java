@@ -1,5 +1,6 @@
 package io.concordcache.raft.member;
 
+import io.concordcache.raft.ratis.link.RawPeer;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.Member;
@@ -9,12 +10,15 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /** Forwards connections between two ports of the loopback address, each at 1.5 MB a second at most. */
@@ -24,6 +28,10 @@ final class SlowProxy implements AutoCloseable {
     private final ServerSocket server = new ServerSocket();
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
     private final AtomicLong forwarded = new AtomicLong();
+    private final AtomicReference<Duration> handshakeDelay = new AtomicReference<>();
+    private volatile long bytesDuringDelay;
+    private volatile CompletableFuture<?> grpcRelease = CompletableFuture.completedFuture(null);
+    private volatile boolean hasHeld;
 
     SlowProxy(int from, int to) throws IOException {
         server.setReuseAddress(true);
@@ -53,6 +61,25 @@ final class SlowProxy implements AutoCloseable {
         return forwarded.get();
     }
 
+    /** Delays the handshake of the next TLS link. */
+    void delayNextHandshake(Duration delay) {
+        handshakeDelay.set(delay);
+    }
+
+    /** Returns the bytes that other connections carried while that handshake was delayed. */
+    long bytesDuringDelay() {
+        return bytesDuringDelay;
+    }
+
+    /** Holds back the gRPC connections that are opened from now on, until the future completes. */
+    void holdNewGrpcConnections(CompletableFuture<?> release) {
+        grpcRelease = release;
+    }
+
+    boolean hasHeldAConnection() {
+        return hasHeld;
+    }
+
     private static void start(Runnable task) {
         Thread thread = new Thread(task, "slow-proxy");
         thread.setDaemon(true);
@@ -76,10 +103,27 @@ final class SlowProxy implements AutoCloseable {
                 Socket callee = new Socket(InetAddress.getLoopbackAddress(), to)) {
             caller.setTcpNoDelay(true);
             callee.setTcpNoDelay(true);
+            byte[] preface = caller.getInputStream().readNBytes(RawPeer.MAGIC.length);
+            delay(preface);
+            callee.getOutputStream().write(preface);
             start(() -> copy(callee, caller));
             copy(caller, callee);
         } catch (IOException e) {
             // the member does not listen
+        }
+    }
+
+    private void delay(byte[] preface) {
+        if (Arrays.equals(preface, RawPeer.MAGIC_TLS)) {
+            Duration delay = handshakeDelay.getAndSet(null);
+            if (delay != null) {
+                long before = forwarded.get();
+                LockSupport.parkNanos(delay.toNanos());
+                bytesDuringDelay = forwarded.get() - before;
+            }
+        } else if (!Arrays.equals(preface, RawPeer.MAGIC) && !grpcRelease.isDone()) {
+            hasHeld = true;
+            grpcRelease.join();
         }
     }
 

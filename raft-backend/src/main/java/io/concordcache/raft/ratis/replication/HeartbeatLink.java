@@ -53,6 +53,9 @@ final class HeartbeatLink {
      */
     private volatile long unansweredSince;
 
+    /** Whether an attempt to connect has ended since the main connection was opened. */
+    private volatile boolean attempted;
+
     private volatile @Nullable Link link;
     private volatile boolean closed;
     private volatile long progressNanos = System.nanoTime();
@@ -123,8 +126,23 @@ final class HeartbeatLink {
         }
     }
 
+    /** Records that the main connection was opened, perhaps to a restarted follower. */
+    void onMainConnected() {
+        attempted = false;
+    }
+
+    /**
+     * Connects if necessary, and returns whether a large request may occupy the main connection now. It must wait for
+     * the first attempt, because a TLS handshake can outlast the election timeout; the appender is then woken. Does not
+     * block.
+     */
+    boolean prepareForLargeRequest() {
+        connect();
+        return attempted || isOpen();
+    }
+
     /** Opens the connection on a thread of its own, unless it is open. Does not block. */
-    void connect() {
+    private void connect() {
         if (!isOpen() && !closed && connecting.compareAndSet(false, true)) {
             StoreThreads.daemon("concord-connect").newThread(this::open).start();
         }
@@ -151,7 +169,9 @@ final class HeartbeatLink {
         } catch (IOException | RuntimeException e) {
             LOG.debug("{} could not connect for heartbeats", appender, e);
         } finally {
+            attempted = true;
             connecting.set(false);
+            appender.getEventAwaitForSignal().signal();
         }
     }
 

@@ -244,6 +244,9 @@ public final class LinkAppender extends LogAppenderBase {
             if (request == null || (!heartbeat && request.getSerializedSize() > maxBytes - outstandingBytes)) {
                 return false;
             }
+            if (request.getSerializedSize() > INLINE_BYTES && !heartbeats.prepareForLargeRequest()) {
+                return false;
+            }
             send(to, request);
         }
         return true;
@@ -318,9 +321,6 @@ public final class LinkAppender extends LogAppenderBase {
         if (count > 0) {
             outstandingWithEntries++;
             sendsLarge = sent.bytes > INLINE_BYTES;
-            if (sendsLarge) {
-                heartbeats.connect();
-            }
             getFollower().increaseNextIndex(request.getEntries(count - 1).getIndex() + 1);
         }
         resetHeartbeatTrigger();
@@ -419,6 +419,7 @@ public final class LinkAppender extends LogAppenderBase {
     private Link connect() throws IOException {
         ReplyReceiver answers = new ReplyReceiver();
         Link connected = connect("concord-append", answers);
+        heartbeats.onMainConnected();
         lock.lock();
         try {
             answers.of = connected;
