@@ -46,7 +46,10 @@ final class MemberLifecycle {
     private static final long INTERRUPTED_MILLIS = 3_000;
     private static final long START_PAUSE_MILLIS = 5;
     private static final long CATCH_UP_POLL_MILLIS = 200;
-    private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A new JVM on a busy machine needs several seconds for its first gRPC call. Silent members are not awaited. */
+    private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(20);
+
     private static final long CONNECT_PAUSE_MILLIS = 20;
     /** How often to check whether Ratis has stopped the server and whether it can be restarted. */
     private static final long SUPERVISE_MILLIS = 500;
@@ -235,12 +238,14 @@ final class MemberLifecycle {
     }
 
     /**
-     * Waits briefly for connections to the other voters, so that a rejoined member can vote and be elected at once. A
+     * Waits for connections to the other voters, so that a rejoined member can vote and be elected at once. A
      * rolling restart stops the next member as soon as this one serves.
      */
     private void awaitConnections() {
         long began = System.nanoTime();
-        while (System.nanoTime() - began < CONNECT_NANOS) {
+        while (System.nanoTime() - began < CONNECT_NANOS
+                && !ended().isDone()
+                && !Thread.currentThread().isInterrupted()) {
             Voters voters = components.replica.member().voters();
             if (voters == null || components.reconnector.areOpen(voters.others())) {
                 return;
