@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
@@ -27,6 +28,8 @@ import java.util.function.Function;
 public final class Child {
     /** The timeout for a response or for process exit. */
     private static final long PATIENCE_SECONDS = 60;
+
+    private static final long BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Process process;
     private final PrintWriter to;
@@ -107,6 +110,23 @@ public final class Child {
     /** Sends a command and returns the response, or {@code late} on timeout. */
     public String ask(String command) {
         return await(begin(command), PATIENCE_SECONDS);
+    }
+
+    /**
+     * As {@link #ask}, for loops. In an outage calls fail at once, and a loop without backoff would take the CPU from
+     * the election that ends it.
+     */
+    String askWithBackoff(String command) {
+        String response = ask(command);
+        if (isRetryable(response)) {
+            LockSupport.parkNanos(BACKOFF_NANOS);
+        }
+        return response;
+    }
+
+    /** Whether a response reports an unavailable store or an unknown outcome. */
+    static boolean isRetryable(String response) {
+        return response.startsWith("unavailable ") || response.startsWith("unknown ");
     }
 
     /** Returns the response, or {@code late} on timeout. */

@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,35 +23,16 @@ class DeploymentIT extends FaultsFixture {
     private static final long LONGEST_GAP_MILLIS = 5_000;
 
     private final AtomicBoolean stop = new AtomicBoolean();
-    private final AtomicInteger acknowledged = new AtomicInteger();
-    private final AtomicLong last = new AtomicLong(System.nanoTime());
-    private final AtomicLong longestGap = new AtomicLong();
 
-    private void write(int number) {
-        if (cluster.node("writer").ask("put k " + number).equals("HELD")) {
-            long now = System.nanoTime();
-            longestGap.accumulateAndGet(now - last.getAndSet(now), Math::max);
-            acknowledged.set(number);
+    private void readUntilStopped(Child reader, WriteLoad load) {
+        while (!stop.get()) {
+            int before = load.acknowledged();
+            String said = reader.askWithBackoff("get " + load.key() + " LINEARIZABLE");
+            assertThat(said).matches("\\d+|unavailable .*");
+            if (said.matches("\\d+")) {
+                assertThat(Integer.parseInt(said)).isGreaterThanOrEqualTo(before);
+            }
         }
-    }
-
-    private void read() {
-        int before = acknowledged.get();
-        String said = cluster.node("reader").ask("get k LINEARIZABLE");
-        assertThat(said).matches("\\d+|unavailable .*");
-        if (said.matches("\\d+")) {
-            assertThat(Integer.parseInt(said)).isGreaterThanOrEqualTo(before);
-        }
-    }
-
-    private CompletableFuture<Void> repeat(Runnable action) {
-        return CompletableFuture.runAsync(
-                () -> {
-                    while (!stop.get()) {
-                        action.run();
-                    }
-                },
-                task -> new Thread(task).start());
     }
 
     @Test
@@ -64,14 +43,15 @@ class DeploymentIT extends FaultsFixture {
         for (String client : List.of("writer", "reader")) {
             assertThat(cluster.startAndWaitAt("m4", "client", client, hosts)).isEqualTo("up");
         }
-        AtomicInteger next = new AtomicInteger();
-        CompletableFuture<Void> writes = repeat(() -> write(next.incrementAndGet()));
-        await().atMost(PATIENCE).until(() -> acknowledged.get() > 100);
-        CompletableFuture<Void> reads = repeat(this::read);
+        WriteLoad load = WriteLoad.start(cluster, "writer", PATIENCE);
+        await().atMost(PATIENCE).until(() -> load.acknowledged() > 100);
+        Child reader = cluster.node("reader");
+        CompletableFuture<Void> reads =
+                CompletableFuture.runAsync(() -> readUntilStopped(reader, load), task -> new Thread(task).start());
         List<Long> gaps = new ArrayList<>();
         Member spare = hosts.get(3);
         for (int i = 0; i < 3 * rounds; i++) {
-            longestGap.set(0);
+            load.resetLongestGap();
             Member ends = now.get(i % 3);
             assertThat(cluster.node(ends.id()).ask("close")).isEqualTo("ok");
             cluster.node(ends.id()).end();
@@ -81,20 +61,14 @@ class DeploymentIT extends FaultsFixture {
             String host = atHost(hosts, spare).id();
             assertThat(cluster.startAndWaitAt(host, "member", starts.id(), now)).isEqualTo("up");
             spare = ends;
-            int soFar = acknowledged.get();
-            await().atMost(PATIENCE).until(() -> acknowledged.get() > soFar + 20);
-            gaps.add(longestGap.get() / 1_000_000);
+            load.awaitMore();
+            gaps.add(load.longestGapMillis());
         }
         stop.set(true);
-        writes.join();
         reads.join();
-        Collections.sort(gaps);
-        System.out.println(gaps.size() + " instances were replaced, with " + acknowledged.get()
-                + " writes; longest write gap per replacement: median " + gaps.get(gaps.size() / 2)
-                + " ms, 90 % " + gaps.get(gaps.size() * 9 / 10) + " ms, at most " + gaps.get(gaps.size() - 1) + " ms");
-        assertThat(Integer.parseInt(cluster.node("m1").ask("get k LINEARIZABLE")))
-                .isGreaterThanOrEqualTo(acknowledged.get());
-        assertThat(gaps.get(gaps.size() - 1)).isLessThan(LONGEST_GAP_MILLIS);
+        printMillis("longest time without an acknowledged write per replaced instance", gaps);
+        load.assertNothingLost("m1");
+        assertThat(Collections.max(gaps)).as("the longest of %s", gaps).isLessThan(LONGEST_GAP_MILLIS);
     }
 
     private static Member atHost(List<Member> hosts, Member at) {

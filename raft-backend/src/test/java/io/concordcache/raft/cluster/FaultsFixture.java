@@ -44,6 +44,17 @@ abstract class FaultsFixture {
         network.close();
     }
 
+    /** Prints the median and the maximum of some durations. */
+    static void printMillis(String subject, List<Long> millis) {
+        List<Long> sorted = millis.stream().sorted().toList();
+        int count = sorted.size();
+        if (count > 0) {
+            long median = (sorted.get((count - 1) / 2) + sorted.get(count / 2)) / 2;
+            System.out.printf(
+                    "%s: median %d ms, maximum %d ms, samples %d%n", subject, median, sorted.get(count - 1), count);
+        }
+    }
+
     Member member(String id) {
         return members.get(ids.indexOf(id));
     }

@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,55 +23,8 @@ import org.junit.jupiter.api.Timeout;
 class FaultsIT extends FaultsFixture {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** Writes 1, 2, 3 … to its own key through one member until closed, and tracks the acknowledgements. */
-    private final class Load implements AutoCloseable {
-        private final AtomicBoolean stop = new AtomicBoolean();
-        private final AtomicInteger acknowledged = new AtomicInteger();
-        private final AtomicInteger unknown = new AtomicInteger();
-        private final AtomicLong lastNanos = new AtomicLong(System.nanoTime());
-        private final AtomicLong longestGapNanos = new AtomicLong();
-        private final Thread thread;
-        private final String key;
-
-        Load(String by) {
-            key = "load-" + by;
-            thread = new Thread(() -> {
-                for (int i = 1; !stop.get(); i++) {
-                    String said = cluster.node(by).ask("put " + key + " " + i);
-                    long now = System.nanoTime();
-                    if (said.equals("HELD")) {
-                        longestGapNanos.accumulateAndGet(now - lastNanos.getAndSet(now), Math::max);
-                        acknowledged.set(i);
-                    } else if (said.startsWith("unknown")) {
-                        unknown.incrementAndGet();
-                    }
-                }
-            });
-            thread.start();
-            await().atMost(PATIENCE).until(() -> acknowledged.get() > 20);
-        }
-
-        long longestGapMillis() {
-            return longestGapNanos.get() / 1_000_000;
-        }
-
-        void awaitMore() {
-            int now = acknowledged.get();
-            await().atMost(PATIENCE).until(() -> acknowledged.get() > now + 20);
-        }
-
-        void assertNothingLost(String reader) throws InterruptedException {
-            close();
-            int found = Integer.parseInt(cluster.node(reader).ask("get " + key + " LINEARIZABLE"));
-            assertThat(found).isGreaterThanOrEqualTo(acknowledged.get());
-        }
-
-        @Override
-        public void close() throws InterruptedException {
-            stop.set(true);
-            thread.join(PATIENCE.toMillis());
-            assertThat(thread.isAlive()).isFalse();
-        }
+    private WriteLoad startLoad(String writer) {
+        return WriteLoad.start(cluster, writer, PATIENCE);
     }
 
     private void awaitEqualReplicas(List<String> ids) {
@@ -91,25 +43,22 @@ class FaultsIT extends FaultsFixture {
     /** Reads from a partitioned leader while the others accept writes; returns the stale reads. */
     private List<String> readOnCutOffLeader(String level, int cuts) {
         List<String> stale = new ArrayList<>();
-        AtomicInteger served = new AtomicInteger();
+        List<Long> recoveries = new ArrayList<>();
         for (int cut = 0; cut < cuts; cut++) {
             String old = cluster.leader();
             String other = cluster.others(old).get(0);
             AtomicInteger last = new AtomicInteger();
             cluster.put(other, "x" + cut, "0");
-            assertThat(cluster.node(old).ask("get x" + cut + " LINEARIZABLE")).isEqualTo("0");
+            assertThat(cluster.get(old, "x" + cut)).isEqualTo("0");
             network.cut(old);
             AtomicBoolean stop = new AtomicBoolean();
             String key = "x" + cut;
             Thread reader = new Thread(() -> {
                 while (!stop.get()) {
                     int before = last.get();
-                    String said = cluster.node(old).ask("get " + key + " " + level);
-                    if (said.matches("\\d+")) {
-                        served.incrementAndGet();
-                        if (Integer.parseInt(said) < before) {
-                            stale.add(said + " after " + before + " was acknowledged");
-                        }
+                    String said = cluster.node(old).askWithBackoff("get " + key + " " + level);
+                    if (said.matches("\\d+") && Integer.parseInt(said) < before) {
+                        stale.add(said + " after " + before + " was acknowledged");
                     }
                 }
             });
@@ -132,9 +81,9 @@ class FaultsIT extends FaultsFixture {
                     .until(() -> cluster.node(old)
                             .ask("get " + key + " LINEARIZABLE")
                             .equals("" + last.get()));
-            System.out.println("time until the old leader served again after the partition, ms: "
-                    + (System.nanoTime() - healed) / 1_000_000);
+            recoveries.add((System.nanoTime() - healed) / 1_000_000);
         }
+        printMillis("time until the old leader served again after the partition (" + level + ")", recoveries);
         return stale;
     }
 
@@ -178,7 +127,7 @@ class FaultsIT extends FaultsFixture {
         for (int i = 0; i < kills; i++) {
             String leader = cluster.leader();
             String writer = cluster.others(leader).get(0);
-            Load load = new Load(writer);
+            WriteLoad load = startLoad(writer);
             cluster.node(leader).kill();
             load.awaitMore();
             assertThat(cluster.startAndWait("member", leader, members)).isEqualTo("up");
@@ -186,8 +135,7 @@ class FaultsIT extends FaultsFixture {
             gaps.add(load.longestGapMillis());
             awaitEqualReplicas(ids);
         }
-        System.out.println("longest time without an acknowledged write after kill -9 of the leader, ms: "
-                + gaps.stream().sorted().toList());
+        printMillis("longest time without an acknowledged write after kill -9 of the leader", gaps);
     }
 
     @Test
@@ -195,7 +143,7 @@ class FaultsIT extends FaultsFixture {
     void aRollingRestartLosesNothing() throws Exception {
         List<Long> gaps = new ArrayList<>();
         for (String id : ids) {
-            Load load = new Load(cluster.others(id).get(0));
+            WriteLoad load = startLoad(cluster.others(id).get(0));
             boolean led = cluster.leader().equals(id);
             assertThat(cluster.node(id).ask("close")).isEqualTo("ok");
             cluster.node(id).kill();
@@ -207,7 +155,7 @@ class FaultsIT extends FaultsFixture {
             }
         }
         awaitEqualReplicas(ids);
-        System.out.println("longest time without an acknowledged write at a leadership transfer, ms: " + gaps);
+        printMillis("longest time without an acknowledged write at a graceful shutdown of the leader", gaps);
     }
 
     @Test
@@ -216,25 +164,21 @@ class FaultsIT extends FaultsFixture {
         int seconds = Integer.getInteger("concord.faults.pause", 4);
         String sleeper = cluster.leader();
         String writer = cluster.others(sleeper).get(0);
-        Load load = new Load(writer);
+        WriteLoad load = startLoad(writer);
         cluster.node(sleeper).signal("STOP");
-        var asked = cluster.node(sleeper).begin("get " + load.key + " LINEARIZABLE");
+        var asked = cluster.node(sleeper).begin("get " + load.key() + " LINEARIZABLE");
         load.awaitMore();
         await().pollDelay(Duration.ofSeconds(seconds))
                 .atMost(PATIENCE.plusSeconds(seconds))
                 .until(() -> true);
-        int before = load.acknowledged.get();
+        int before = load.acknowledged();
         cluster.node(sleeper).signal("CONT");
         String first = asked.get(30, java.util.concurrent.TimeUnit.SECONDS);
         assertThat(first)
                 .satisfiesAnyOf(
                         said -> assertThat(said).startsWith("unavailable"),
                         said -> assertThat(Integer.parseInt(said)).isGreaterThan(0));
-        await().atMost(PATIENCE).untilAsserted(() -> {
-            String said = cluster.node(sleeper).ask("get " + load.key + " LINEARIZABLE");
-            assertThat(said).matches("\\d+");
-            assertThat(Integer.parseInt(said)).isGreaterThanOrEqualTo(before);
-        });
+        assertThat(cluster.get(sleeper, load.key())).asInt().isGreaterThanOrEqualTo(before);
         load.assertNothingLost(sleeper);
         awaitEqualReplicas(ids);
     }
@@ -249,8 +193,9 @@ class FaultsIT extends FaultsFixture {
         assertThat(cluster.startAndWait("client", "m4", members)).isEqualTo("up");
         for (String by : List.of("m1", "m2", "m3", "m4")) {
             Thread thread = new Thread(() -> {
-                while (!stop.get()) {
-                    String[] seen = cluster.node(by).ask("version counter").split(" ");
+                while (!stop.get() && cluster.node(by).isAlive()) {
+                    String[] seen =
+                            cluster.node(by).askWithBackoff("version counter").split(" ");
                     if (!seen[0].matches("\\d+")) {
                         continue;
                     }
@@ -312,7 +257,7 @@ class FaultsIT extends FaultsFixture {
         String leader = cluster.leader();
         String behind = cluster.others(leader).get(0);
         network.cut(behind);
-        assertThat(cluster.node(leader).ask("fill 2 1500000")).isEqualTo("ok");
+        assertThat(cluster.retry(leader, "fill 2 1500000")).isEqualTo("ok");
         narrow(leader, "5mbit");
         network.heal(behind);
         await().atMost(PATIENCE)
@@ -326,7 +271,7 @@ class FaultsIT extends FaultsFixture {
     void aMemberWithoutItsDirectoryRejoinsUnderLoad() throws Exception {
         String lost = cluster.others(cluster.leader()).get(0);
         String stays = cluster.others(lost).get(0);
-        Load load = new Load(stays);
+        WriteLoad load = startLoad(stays);
         cluster.node(lost).kill();
         Disks.delete(cluster.directory(lost));
         assertThat(cluster.startAndWait("member", lost, members)).isEqualTo("up");
@@ -342,7 +287,9 @@ class FaultsIT extends FaultsFixture {
         String lags = cluster.others(cluster.leader()).get(0);
         String goesOn = cluster.others(lags).get(0);
         cluster.node(lags).kill();
-        assertThat(cluster.node(goesOn).ask("fill 5000 5000")).isEqualTo("ok"); // several log segments
+        for (int round = 0; round < 100; round++) { // several log segments
+            assertThat(cluster.retry(goesOn, "fill 50 " + (5000 + round))).isEqualTo("ok");
+        }
         assertThat(cluster.startAndWait("member", lags, members)).isEqualTo("up");
         awaitEqualReplicas(ids);
         assertThat(cluster.logOf(lags).contains("snapshot of the leader")).isTrue();
@@ -353,7 +300,7 @@ class FaultsIT extends FaultsFixture {
     void aMemberWithAFullDiskRecoversWhenSpaceIsFreed() throws Exception {
         String full = cluster.leader();
         String other = cluster.others(full).get(0);
-        Load load = new Load(other);
+        WriteLoad load = startLoad(other);
         assertThat(cluster.node(full).ask("close")).isEqualTo("ok");
         cluster.node(full).kill();
         Path disk = cluster.directory(full);
@@ -361,11 +308,13 @@ class FaultsIT extends FaultsFixture {
         Files.createDirectory(disk);
         Disks.mount(disk, "96m");
         try {
+            load.awaitMore(); // the others have a leader
             assertThat(cluster.node(other).ask("remove " + full)).isEqualTo("ok");
             assertThat(cluster.startAndWait("join", full, members)).isEqualTo("up");
             Member again = member(full);
             assertThat(cluster.node(other).ask("add " + again)).isEqualTo("ok");
-            assertThat(cluster.node(other).ask("transfer " + full)).isEqualTo("ok");
+            cluster.put(full, "joined", "1"); // a member is added before it serves
+            assertThat(cluster.retry(other, "transfer " + full)).isEqualTo("ok");
             Path ballast = disk.resolve("ballast");
             fill(ballast);
             await().atMost(PATIENCE.multipliedBy(2))

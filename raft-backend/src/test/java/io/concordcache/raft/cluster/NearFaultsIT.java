@@ -76,9 +76,9 @@ class NearFaultsIT extends FaultsFixture {
         List<Long> times = new CopyOnWriteArrayList<>();
         try (Writer writer = new Writer(writes, times::size)) {
             Thread reader = new Thread(() -> {
-                while (!stop.get()) {
+                while (!stop.get() && cluster.node(client).isAlive()) {
                     long asked = System.nanoTime();
-                    String said = cluster.node(client).ask("near k SESSION " + boundMillis);
+                    String said = cluster.node(client).askWithBackoff("near k SESSION " + boundMillis);
                     if (said.matches("copy \\d+")) {
                         numbers.add(Integer.parseInt(said.split(" ")[1]));
                         times.add(asked);

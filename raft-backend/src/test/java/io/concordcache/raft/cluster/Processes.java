@@ -1,12 +1,17 @@
 package io.concordcache.raft.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +20,9 @@ import java.util.stream.Collectors;
 /** Runs members and clients as processes, each in its own network namespace. Closing it kills them. */
 final class Processes implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 60;
+
+    /** Longer than a member's own startup timeout, whose error says what it waited for. */
+    private static final long START_SECONDS = 180;
 
     private final Path parent;
     private final Path logs;
@@ -40,14 +48,22 @@ final class Processes implements AutoCloseable {
 
     /** Writes a value, retrying until it is acknowledged. The key must have no concurrent writers. */
     void put(String by, String key, String value) {
-        Child node = node(by);
+        assertThat(retry(by, "put " + key + " " + value)).as("put %s", key).isEqualTo("HELD");
+    }
+
+    /** Returns the first value that a linearizable read yields. */
+    String get(String by, String key) {
+        return retry(by, "get " + key + " LINEARIZABLE");
+    }
+
+    /** Repeats an idempotent command while the store is unavailable, and returns the last response. */
+    String retry(String by, String command) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        String said = node.ask("put " + key + " " + value);
-        while (!said.equals("HELD")) {
-            if (System.nanoTime() - deadline >= 0 || !node.isAlive()) {
-                throw new IllegalStateException("put " + key + ": " + said);
+        while (true) {
+            String response = node(by).askWithBackoff(command);
+            if (!Child.isRetryable(response) || System.nanoTime() - deadline >= 0) {
+                return response;
             }
-            said = node.ask("put " + key + " " + value);
         }
     }
 
@@ -55,7 +71,7 @@ final class Processes implements AutoCloseable {
     void startAll() {
         List<CompletableFuture<String>> ups = members.stream()
                 .map(member ->
-                        startAt(member.id(), "member", member.id(), members).first(PATIENCE_SECONDS))
+                        startAt(member.id(), "member", member.id(), members).first(START_SECONDS))
                 .toList();
         for (CompletableFuture<String> up : ups) {
             String said = up.join();
@@ -89,7 +105,7 @@ final class Processes implements AutoCloseable {
 
     /** Like {@link #startAndWait}, but on the given host. */
     String startAndWaitAt(String host, String role, String id, List<Member> list) {
-        return startAt(host, role, id, list).first(3 * PATIENCE_SECONDS).join();
+        return startAt(host, role, id, list).first(START_SECONDS).join();
     }
 
     Path directory(String id) {
@@ -102,16 +118,20 @@ final class Processes implements AutoCloseable {
 
     /** Waits until a running process reports a leader, and returns it. */
     String leader() {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (System.nanoTime() < deadline) {
-            for (Child node : List.copyOf(nodes.values())) {
-                String status = node.isAlive() ? node.ask("status") : "";
-                if (status.startsWith("leader=") && !status.startsWith("leader=null")) {
-                    return status.substring("leader=".length(), status.indexOf(' '));
-                }
+        return await("a leader")
+                .atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .pollDelay(Duration.ZERO)
+                .until(this::reportedLeader, Objects::nonNull);
+    }
+
+    private String reportedLeader() {
+        for (Child node : List.copyOf(nodes.values())) {
+            String status = node.isAlive() ? node.ask("status") : "";
+            if (status.startsWith("leader=") && !status.startsWith("leader=null")) {
+                return status.substring("leader=".length(), status.indexOf(' '));
             }
         }
-        throw new IllegalStateException("no leader");
+        return null;
     }
 
     List<String> others(String id) {
