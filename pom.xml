@@ -71,29 +71,141 @@
     <!-- Set by -Pcoverage. -->
     <coverage.agent/>
 
-    <!-- The public API: packages (without their subpackages) and single types. Javadoc shows it, japicmp checks it. -->
+    <!-- The public API: these types and their nested types. Javadoc shows it, japicmp checks it. -->
     <api>
-      io.concordcache.admin.*
-      io.concordcache.annotations.*
-      io.concordcache.annotations.cdi.*
-      io.concordcache.hibernate.*
-      io.concordcache.jcache.*
-      io.concordcache.metrics.*
-      io.concordcache.openfeature.*
-      io.concordcache.raft.backup.*
+      io.concordcache.admin.AdminServer
+      io.concordcache.admin.AdminSettings
+      io.concordcache.admin.CacheText
+      io.concordcache.admin.EntryText
+      io.concordcache.annotations.AnnotationSettings
+      io.concordcache.annotations.CacheMethods
+      io.concordcache.annotations.ClassModel
+      io.concordcache.annotations.Components
+      io.concordcache.annotations.ComputeOnce
+      io.concordcache.annotations.EqualsKeyGenerator
+      io.concordcache.annotations.Invocation
+      io.concordcache.annotations.Kind
+      io.concordcache.annotations.MethodKey
+      io.concordcache.annotations.MethodKeyGenerator
+      io.concordcache.annotations.MethodMeter
+      io.concordcache.annotations.MethodMeters
+      io.concordcache.annotations.MethodRules
+      io.concordcache.annotations.MethodStatisticsMXBean
+      io.concordcache.annotations.Transactions
+      io.concordcache.annotations.cdi.CacheAnnotationsExtension
+      io.concordcache.annotations.cdi.CacheAnnotationsLiteExtension
+      io.concordcache.annotations.cdi.CacheIntercepted
+      io.concordcache.annotations.cdi.CacheInterceptor
+      io.concordcache.annotations.cdi.CacheMethodsBean
+      io.concordcache.hibernate.ConcordIntegrator
+      io.concordcache.hibernate.ConcordRegionFactory
+      io.concordcache.hibernate.ConcordStrategies
+      io.concordcache.hibernate.OutboxMapping
+      io.concordcache.hibernate.RegionFactorySelector
+      io.concordcache.jcache.CacheHandle
+      io.concordcache.jcache.CacheOutcomeUnknownException
+      io.concordcache.jcache.CacheRejectedException
+      io.concordcache.jcache.CacheUnavailableException
+      io.concordcache.jcache.ConcordCache
+      io.concordcache.jcache.ConcordCacheManager
+      io.concordcache.jcache.ConcordCachingProvider
+      io.concordcache.jcache.ConcordConfiguration
+      io.concordcache.jcache.ConcordEntry
+      io.concordcache.jcache.DeferredInvalidations
+      io.concordcache.jcache.Load
+      io.concordcache.jcache.LoadMark
+      io.concordcache.jcache.LoadStatistics
+      io.concordcache.jcache.NearCacheStatistics
+      io.concordcache.jcache.Versioned
+      io.concordcache.metrics.ConcordMetrics
+      io.concordcache.openfeature.ConcordFeatureProvider
+      io.concordcache.raft.backup.Backup
+      io.concordcache.raft.backup.BackupException
       io.concordcache.raft.config.ConfigurationException
-      io.concordcache.raft.core.*
-      io.concordcache.raft.management.*
+      io.concordcache.raft.core.Amendment
+      io.concordcache.raft.core.Applied
+      io.concordcache.raft.core.Bytes
+      io.concordcache.raft.core.CacheDefinition
+      io.concordcache.raft.core.CacheInfo
+      io.concordcache.raft.core.CacheMachine
+      io.concordcache.raft.core.CacheReader
+      io.concordcache.raft.core.CacheState
+      io.concordcache.raft.core.Change
+      io.concordcache.raft.core.ClientId
+      io.concordcache.raft.core.Command
+      io.concordcache.raft.core.CommandReader
+      io.concordcache.raft.core.Condition
+      io.concordcache.raft.core.Entry
+      io.concordcache.raft.core.Expiry
+      io.concordcache.raft.core.ExpiryRule
+      io.concordcache.raft.core.FeatureLevel
+      io.concordcache.raft.core.Footprint
+      io.concordcache.raft.core.Forecast
+      io.concordcache.raft.core.HeapLayout
+      io.concordcache.raft.core.LockId
+      io.concordcache.raft.core.LogEntry
+      io.concordcache.raft.core.Mutation
+      io.concordcache.raft.core.Needs
+      io.concordcache.raft.core.Outcome
+      io.concordcache.raft.core.Role
+      io.concordcache.raft.core.Slot
+      io.concordcache.raft.core.Stamp
+      io.concordcache.raft.core.StateView
+      io.concordcache.raft.management.StoreBean
+      io.concordcache.raft.management.StoreMXBean
       io.concordcache.raft.marshal.ClassFilter
       io.concordcache.raft.marshal.FilterMode
       io.concordcache.raft.marshal.MarshalException
       io.concordcache.raft.marshal.Marshaller
       io.concordcache.raft.marshal.StandardMarshaller
-      io.concordcache.raft.store.*
+      io.concordcache.raft.store.Answers
+      io.concordcache.raft.store.BufferPool
+      io.concordcache.raft.store.CacheProperty
+      io.concordcache.raft.store.CacheStore
+      io.concordcache.raft.store.CacheUse
+      io.concordcache.raft.store.CacheUses
+      io.concordcache.raft.store.ChangeListener
+      io.concordcache.raft.store.ClusterAdmin
+      io.concordcache.raft.store.ClusterStatus
+      io.concordcache.raft.store.DataBounds
+      io.concordcache.raft.store.Definitions
+      io.concordcache.raft.store.EngineMetric
+      io.concordcache.raft.store.EntryReader
+      io.concordcache.raft.store.Health
+      io.concordcache.raft.store.JvmHeap
+      io.concordcache.raft.store.Member
+      io.concordcache.raft.store.MemoryBudget
+      io.concordcache.raft.store.MemoryLimit
+      io.concordcache.raft.store.MemoryUse
+      io.concordcache.raft.store.NearBounds
+      io.concordcache.raft.store.NearCachePool
+      io.concordcache.raft.store.Observers
+      io.concordcache.raft.store.OutcomeUnknownException
+      io.concordcache.raft.store.ReadLevel
+      io.concordcache.raft.store.RequestRejectedException
+      io.concordcache.raft.store.ShardMetrics
+      io.concordcache.raft.store.StartException
+      io.concordcache.raft.store.StoreException
+      io.concordcache.raft.store.StoreHolder
+      io.concordcache.raft.store.StoreMetrics
+      io.concordcache.raft.store.StoreObserver
+      io.concordcache.raft.store.StoreUnavailableException
+      io.concordcache.raft.store.Subscriptions
+      io.concordcache.raft.store.Succession
+      io.concordcache.raft.store.Traces
+      io.concordcache.raft.store.Tracing
       io.concordcache.server.Main
-      io.concordcache.spring.*
-      io.concordcache.spring.session.*
-      io.concordcache.tracing.*
+      io.concordcache.spring.ConcordAutoConfiguration
+      io.concordcache.spring.ConcordCachingAutoConfiguration
+      io.concordcache.spring.ConcordFailureAnalyzer
+      io.concordcache.spring.ConcordHealthAutoConfiguration
+      io.concordcache.spring.ConcordHibernateAutoConfiguration
+      io.concordcache.spring.ConcordMetricsAutoConfiguration
+      io.concordcache.spring.session.ConcordSession
+      io.concordcache.spring.session.ConcordSessionAutoConfiguration
+      io.concordcache.spring.session.ConcordSessionRepository
+      io.concordcache.tracing.ConcordTracing
+      io.concordcache.tracing.GlobalTracing
     </api>
 
     <!-- The one place for versions. -->
@@ -728,10 +840,11 @@
                 <accessModifier>protected</accessModifier>
                 <includeExclusively>true</includeExclusively>
                 <includes>${api.names}</includes>
-                <!-- 0.2.0's package-private interface, whose nested records are implicitly public -->
+                <!-- internal, because they return types of the shard protocol (docs/api.md) -->
                 <excludes>
-                  <exclude>io.concordcache.spring.session.Stored</exclude>
-                  <exclude>io.concordcache.spring.session.Stored$*</exclude>
+                  <exclude>io.concordcache.raft.store.CacheStore#exportSlots(long,long,io.concordcache.raft.core.Bytes)</exclude>
+                  <exclude>io.concordcache.raft.store.CacheStore#shardState()</exclude>
+                  <exclude>io.concordcache.raft.store.CacheStore#slotsByShard(long)</exclude>
                 </excludes>
                 <!-- The old jar is loaded with the new sibling modules, whose internal classes may have moved. -->
                 <ignoreMissingClassesByRegularExpressions>
@@ -897,53 +1010,46 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Translates the property "api" for japicmp (a.b,a.c.D) and for Javadoc (a/b/*.java,a/c/D.java). -->
+      <!-- Translates the property "api" for japicmp (a.B,a.C) and for Javadoc (a/B.java,a/package-info.java,…). -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <version>3.6.1</version>
         <executions>
           <execution>
-            <id>api-separators</id>
+            <id>api-names</id>
             <goals>
-              <goal>regex-properties</goal>
+              <goal>regex-property</goal>
             </goals>
             <configuration>
-              <regexPropertySettings>
-                <regexPropertySetting>
-                  <name>api.list</name>
-                  <value>${api}</value>
-                  <regex>\s+</regex>
-                  <replacement>,</replacement>
-                </regexPropertySetting>
-                <regexPropertySetting>
-                  <name>api.paths</name>
-                  <value>${api}</value>
-                  <regex>\.</regex>
-                  <replacement>/</replacement>
-                </regexPropertySetting>
-              </regexPropertySettings>
+              <name>api.names</name>
+              <value>${api}</value>
+              <regex>\s+</regex>
+              <replacement>,</replacement>
             </configuration>
           </execution>
           <execution>
-            <id>api-suffixes</id>
+            <id>api-paths</id>
             <goals>
-              <goal>regex-properties</goal>
+              <goal>regex-property</goal>
             </goals>
             <configuration>
-              <regexPropertySettings>
-                <regexPropertySetting>
-                  <name>api.sources</name>
-                  <value>${api.paths}.java</value>
-                  <regex>\s+</regex>
-                  <replacement>.java,</replacement>
-                </regexPropertySetting>
-                <regexPropertySetting>
-                  <name>api.names</name>
-                  <value>${api.list}</value>
-                  <regex>\.\*</regex>
-                </regexPropertySetting>
-              </regexPropertySettings>
+              <name>api.paths</name>
+              <value>${api.names}</value>
+              <regex>\.</regex>
+              <replacement>/</replacement>
+            </configuration>
+          </execution>
+          <execution>
+            <id>api-sources</id>
+            <goals>
+              <goal>regex-property</goal>
+            </goals>
+            <configuration>
+              <name>api.sources</name>
+              <value>${api.paths}</value>
+              <regex>([\w/]+/)\w+</regex>
+              <replacement>$0.java,$1package-info.java</replacement>
             </configuration>
           </execution>
         </executions>

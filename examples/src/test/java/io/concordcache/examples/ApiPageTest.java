@@ -10,9 +10,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The API page, the build's API list and the packages' own documentation agree. */
+/** The API page, the build's API list and the sources agree. */
 class ApiPageTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
+    private static final String PREFIX = "io.concordcache.";
     private static final List<String> PRODUCT_MODULES = List.of(
             "admin",
             "hibernate-region",
@@ -33,30 +34,70 @@ class ApiPageTest {
                 .toList();
     }
 
-    /** Packages and single types, without the prefix {@code io.concordcache.}. */
     private static List<String> api() throws IOException {
         String list = matches("(?s)<api>(.*?)</api>", Files.readString(ROOT.resolve("pom.xml")))
                 .get(0);
-        return matches("io\\.concordcache\\.([\\w.]*\\w)", list);
+        return matches("(\\S+)", list);
+    }
+
+    private static String page() throws IOException {
+        return Files.readString(ROOT.resolve("docs/api.md"));
+    }
+
+    /** Returns the qualified names in tables whose first two columns are a package and its types. */
+    private static List<String> typesIn(String markdown) {
+        return Pattern.compile("(?m)^\\| `([^`]+)` \\|([^|]*)")
+                .matcher(markdown)
+                .results()
+                .flatMap(row ->
+                        matches("`([^`]+)`", row.group(2)).stream().map(type -> PREFIX + row.group(1) + "." + type))
+                .toList();
+    }
+
+    private static String source(String type) throws IOException {
+        return Files.readString(PRODUCT_MODULES.stream()
+                .map(module -> ROOT.resolve(module + "/src/main/java/" + type.replace('.', '/') + ".java"))
+                .filter(Files::exists)
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no published module has " + type)));
+    }
+
+    @Test
+    void theListNamesOnlyExistingPublicTypes() throws IOException {
+        assertThat(api()).isNotEmpty().doesNotHaveDuplicates().allSatisfy(type -> {
+            assertThat(type).as("a type, not a package or a wildcard").matches("([a-z]+\\.)+[A-Z]\\w*");
+            assertThat(source(type).lines()).as(type).anyMatch(line -> line.startsWith("public "));
+        });
     }
 
     @Test
     void thePageListsWhatTheBuildChecks() throws IOException {
-        String firstColumn =
-                String.join(" ", matches("(?m)^\\| (`[^|]*)", Files.readString(ROOT.resolve("docs/api.md"))));
-        assertThat(matches("`([^`]+)`", firstColumn)).containsExactlyInAnyOrderElementsOf(api());
+        assertThat(typesIn(page())).containsExactlyInAnyOrderElementsOf(api());
+    }
+
+    @Test
+    void thePageListsDeprecatedTypesSeparately() throws IOException {
+        String page = page();
+        List<String> deprecated = typesIn(page.substring(page.indexOf("## Deprecated types")));
+        for (String type : api()) {
+            assertThat(deprecated.contains(type))
+                    .as("whether the page lists %s as deprecated", type)
+                    .isEqualTo(source(type).contains("\n@Deprecated"));
+        }
     }
 
     @Test
     void nonApiPackagesAreDocumentedAsInternal() throws IOException {
-        List<String> api = api();
+        List<String> packages = api().stream()
+                .map(type -> type.substring(PREFIX.length(), type.lastIndexOf('.')))
+                .toList();
         for (String module : PRODUCT_MODULES) {
             Path base = ROOT.resolve(module).resolve("src/main/java/io/concordcache");
             try (Stream<Path> files = Files.walk(base)) {
                 assertThat(files.filter(Files::isRegularFile)
                                 .map(Path::getParent)
                                 .distinct())
-                        .filteredOn(directory -> !api.contains(
+                        .filteredOn(directory -> !packages.contains(
                                 base.relativize(directory).toString().replaceAll("[/\\\\]", ".")))
                         .allSatisfy(directory -> assertThat(directory.resolve("package-info.java"))
                                 .content()
