@@ -4,6 +4,8 @@ import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.core.FeatureLevel;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,9 +23,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tests a rolling upgrade from the previous release under load, with rollbacks, leadership transfers and snapshot
  * installations between the releases, and one client of each release. Finalizes the upgrade at the end, and checks all
- * responses. The system properties {@code upgrade.*} give the class paths.
+ * responses. The system properties {@code upgrade.*} give the class paths and select the short form.
+ *
+ * <p>If this release has a higher feature level than the previous one, finalizing needs all members upgraded and rules
+ * out a rollback. Otherwise it changes nothing.
  */
 final class RollingUpgradeRun {
+    private static final boolean QUICK = Boolean.getBoolean("upgrade.quick");
     private static final int WORKERS = 3;
     private static final int LAG_VALUES = 80;
     private static final int LAG_BYTES = 200_000; // more than three log segments in total
@@ -39,6 +45,7 @@ final class RollingUpgradeRun {
             "previous", System.getProperty("upgrade.previous.command"),
             "current", System.getProperty("upgrade.current.command")));
     private final Path output = Path.of(System.getProperty("upgrade.output"));
+    private final int previousLevel = latestLevel(Path.of(System.getProperty("upgrade.previous.backend")));
     private final int count;
     private final long millis;
     private final int rate;
@@ -48,8 +55,9 @@ final class RollingUpgradeRun {
     private final NodeProcesses nodes;
     private final JournalChecker judge;
     private final List<String> wrong = new ArrayList<>();
+    private @Nullable String clusterId;
     private String step = "start";
-    private int level = FeatureLevel.INITIAL;
+    private int level = previousLevel;
 
     private RollingUpgradeRun(int members, long seconds, int rate, long seed) throws IOException {
         this.count = members;
@@ -61,9 +69,25 @@ final class RollingUpgradeRun {
         judge = new JournalChecker(nodes.journals(), output.resolve("evidence"), base, counts);
     }
 
+    /** Returns the highest feature level of the release in this jar. */
+    private static int latestLevel(Path jar) throws IOException {
+        try (URLClassLoader release = new URLClassLoader(new URL[] {jar.toUri().toURL()}, null)) {
+            return release.loadClass(FeatureLevel.class.getName())
+                    .getField("LATEST")
+                    .getInt(null);
+        } catch (ClassNotFoundException e) {
+            return FeatureLevel.INITIAL; // 0.2.0 predates feature levels
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot read the feature level of " + jar, e);
+        }
+    }
+
     public static void main(String[] args) throws IOException {
         Map<String, Long> options = new TreeMap<>(
                 Map.of("--members", 3L, "--seconds", 8L, "--rate", 600L, "--seed", System.nanoTime() & 0xffffff));
+        if (QUICK) {
+            options.putAll(Map.of("--seconds", 1L, "--rate", 300L));
+        }
         for (int i = 0; i < args.length; i += 2) {
             if (!options.containsKey(args[i]) || i + 1 == args.length || !args[i + 1].matches("[1-9]\\d{0,8}")) {
                 System.err.println("faults/upgrade: " + args[i]
@@ -124,12 +148,30 @@ final class RollingUpgradeRun {
     }
 
     private void steps() throws IOException {
+        startPreviousRelease();
+        if (!QUICK) {
+            commandLines();
+        }
         roll();
+        checkClusterId();
+        if (!QUICK) {
+            commandLines();
+            rollBackOneMember();
+        }
         finalizeUpgrade();
+        if (!QUICK) {
+            commandLines();
+            recoverAtFinalLevel();
+        }
+        rollBackAfterFinalizing();
         end();
     }
 
-    private void roll() throws IOException {
+    private boolean raisesLevel() {
+        return FeatureLevel.LATEST > previousLevel;
+    }
+
+    private void startPreviousRelease() {
         List<String> members = nodes.members();
         for (String id : members) {
             use(id, true);
@@ -138,9 +180,12 @@ final class RollingUpgradeRun {
         start(members);
         start(nodes.clients());
         nodes.all().forEach(this::load);
-        step("all members of the previous release; a client of each release");
-        commandLines();
+        step("all members of the previous release, at feature level " + level + "; a client of each release");
+        checkClusterId();
+    }
 
+    private void roll() throws IOException {
+        List<String> members = nodes.members();
         String first = members.get(0);
         String last = members.get(count - 1);
         lead(last);
@@ -148,8 +193,12 @@ final class RollingUpgradeRun {
         step(first + " runs this release, and installed a snapshot from " + last + ", which runs the other release");
         lead(first);
         step(first + " leads members of the previous release");
-        checkFinalizeIsRefused();
-        commandLines();
+        checkEarlyFinalize();
+        if (QUICK) {
+            exchangeBackups();
+        } else {
+            commandLines();
+        }
         lag(last, true);
         step(last + " runs the previous release, and installed a snapshot from " + first
                 + ", which runs the other release");
@@ -161,31 +210,32 @@ final class RollingUpgradeRun {
             restart(id, false, false);
             step(id + " runs this release");
         }
-        String clusterId = awaitClusterId();
-        commandLines();
-        lead(last);
-        restart(first, true, false);
-        step(first + " is the only member rolled back");
-        checkFinalizeIsRefused();
-        lead(first);
-        step("and leads members of this release");
-        checkFinalizeIsRefused();
-        checkClusterId(clusterId);
-        restart(first, false, false);
-        step("all members of this release; a client of each release");
-        checkClusterId(clusterId);
     }
 
-    private void finalizeUpgrade() throws IOException {
-        String clusterId = awaitClusterId();
-        awaitLateLoads("stored");
+    private void rollBackOneMember() {
+        String first = nodes.members().get(0);
+        lead(nodes.members().get(count - 1));
+        restart(first, true, false);
+        step(first + " is the only member rolled back");
+        checkEarlyFinalize();
+        lead(first);
+        step("and leads members of this release");
+        checkEarlyFinalize();
+        checkClusterId();
+        restart(first, false, false);
+        step("all members of this release; a client of each release");
+        checkClusterId();
+    }
+
+    private void finalizeUpgrade() {
+        awaitLateLoads();
         concord("current", "upgrade", "finalize", "--yes");
         level = FeatureLevel.LATEST;
         step("finalized: feature level " + level);
-        awaitLateLoads("refused");
-        commandLines();
+        awaitLateLoads();
+    }
 
-        String first = nodes.members().get(0);
+    private void recoverAtFinalLevel() throws IOException {
         String second = nodes.members().get(1);
         String last = nodes.members().get(count - 1);
         lag(last, false);
@@ -193,13 +243,27 @@ final class RollingUpgradeRun {
         step(last + " installed a snapshot of level " + level + ", and leads");
         restart(second, false, true);
         step(second + " was killed, and has restarted");
-        rollBackTooLate(first);
-        step(first + " runs this release again");
-        awaitLateLoads("refused");
-        checkClusterId(clusterId);
     }
 
-    private void checkFinalizeIsRefused() {
+    private void rollBackAfterFinalizing() {
+        String first = nodes.members().get(0);
+        if (raisesLevel()) {
+            rollBackTooLate(first);
+        } else {
+            restart(first, true, false);
+            step(first + " was rolled back after finalizing, and serves");
+        }
+        restart(first, false, true);
+        step(first + " runs this release again");
+        awaitLateLoads();
+        checkClusterId();
+    }
+
+    private void checkEarlyFinalize() {
+        if (!raisesLevel()) {
+            concord("current", "upgrade", "finalize", "--yes");
+            return;
+        }
         try {
             Commands.run(commandLine("current", "upgrade", "finalize", "--yes"));
             throw new FaultInjector.ViolationException("finalized although a member runs the previous release");
@@ -212,7 +276,7 @@ final class RollingUpgradeRun {
         }
     }
 
-    /** A member of the previous release may refuse to start, or start and fail; it must not serve. It is upgraded again. */
+    /** A member of the previous release may refuse to start, or start and fail; it must not serve. */
     private void rollBackTooLate(String id) {
         String unused = nodes.ask(id, "stop");
         nodes.end(id);
@@ -228,11 +292,11 @@ final class RollingUpgradeRun {
         await(
                 "the others write without " + id,
                 () -> said(OLD_CLIENT, "fill 1 1").equals("ok") ? "" : null);
-        restart(id, false, true);
     }
 
-    /** Waits until a load whose key is removed meanwhile has this outcome at each process of this release. */
-    private void awaitLateLoads(String expected) {
+    /** Waits until a load whose key is removed meanwhile has the level's outcome at each process of this release. */
+    private void awaitLateLoads() {
+        String expected = level >= FeatureLevel.GUARDED_LOADS ? "refused" : "stored";
         for (String id : nodes.all()) {
             if (!old.contains(id)) {
                 await(
@@ -372,24 +436,24 @@ final class RollingUpgradeRun {
         }
     }
 
-    /** Waits until all members of this release report the same cluster id. */
-    private String awaitClusterId() {
-        String answer = await("the members of this release have one cluster id", () -> {
-            List<String> answers = nodes.members().stream()
-                    .filter(id -> !old.contains(id))
-                    .map(id -> said(id, "cluster-id"))
-                    .distinct()
-                    .toList();
+    /** All members whose release has cluster ids, which came with level 2, must report one id throughout the run. */
+    private void checkClusterId() {
+        List<String> members = nodes.members().stream()
+                .filter(id -> previousLevel > FeatureLevel.INITIAL || !old.contains(id))
+                .toList();
+        if (members.isEmpty()) {
+            return;
+        }
+        String found = await(members + " have one cluster id", () -> {
+            List<String> answers =
+                    members.stream().map(id -> said(id, "cluster-id")).distinct().toList();
             return answers.size() == 1 && answers.get(0).matches("id (?!null$).+") ? answers.get(0) : null;
         });
-        System.out.println("the members of this release have the cluster " + answer);
-        return answer;
-    }
-
-    private void checkClusterId(String expected) {
-        String found = awaitClusterId();
-        if (!found.equals(expected)) {
-            wrong("the rollback changed the cluster " + expected + " to " + found);
+        System.out.println(members + " have the cluster " + found);
+        if (clusterId == null) {
+            clusterId = found;
+        } else if (!found.equals(clusterId)) {
+            wrong("the cluster " + clusterId + " changed to " + found);
         }
     }
 
@@ -423,12 +487,22 @@ final class RollingUpgradeRun {
             concord(release, "backup", backup);
             concord(release, "cache", "destroy", cache + release, "--yes");
         });
-        backups.values()
-                .forEach(backup -> commands.keySet().forEach(release -> {
-                    if (!concord(release, "restore", backup, "--check").contains(cache)) {
-                        wrong("the " + release + " release's CLI did not find the caches in " + backup);
-                    }
-                }));
+        backups.values().forEach(backup -> commands.keySet().forEach(release -> checkBackup(release, backup, cache)));
+    }
+
+    /** The short form of {@link #commandLines}: each CLI takes a backup, which the other one reads. */
+    private void exchangeBackups() {
+        Map.of("previous", "current", "current", "previous").forEach((writer, reader) -> {
+            String backup = output.resolve(writer + ".backup").toString();
+            concord(writer, "backup", backup);
+            checkBackup(reader, backup, "fill");
+        });
+    }
+
+    private void checkBackup(String release, String backup, String cache) {
+        if (!concord(release, "restore", backup, "--check").contains(cache)) {
+            wrong("the " + release + " release's CLI did not find the caches in " + backup);
+        }
     }
 
     private String concord(String release, String... words) {
