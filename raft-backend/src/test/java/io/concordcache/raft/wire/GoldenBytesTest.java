@@ -31,10 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code messages.txt} was written by 0.1.0. {@code messages-0.2.0.txt} holds the samples of {@link RpcCodecTest},
  * encoded by commit 09af6111, each request also with a trace context. Both releases write the same log entries and
- * snapshots.
+ * snapshots. The other files, and the log entries of level 2, hold the bytes of 0.3.0 (commit e16e0ba6).
  */
 class GoldenBytesTest {
-    private static final String PREVIOUS = "0.2.0";
+    static final List<String> SNAPSHOTS =
+            List.of("snapshot-1.hex", "snapshot-2.hex", "snapshot-2-shards.hex", "snapshot-2-locks.hex");
+
     private static final int MESSAGE_TYPES_OF_0_1_0 = 27; // 15 requests, 12 responses
     private static final String CLUSTER = "cluster";
     private static final String TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
@@ -47,7 +49,11 @@ class GoldenBytesTest {
         }
     }
 
-    private static List<LogEntry> goldenEntries() throws IOException {
+    static byte[] snapshot(String name) throws IOException {
+        return HexFormat.of().parseHex(resource(name).strip());
+    }
+
+    static List<LogEntry> goldenEntries() throws IOException {
         return entries(resource("log-entries.txt").lines().toList());
     }
 
@@ -88,11 +94,11 @@ class GoldenBytesTest {
         }
     }
 
-    /** A member stops at an entry that it cannot read, so what the previous release lacks must need a higher feature level. */
+    /** A member stops at an entry that it cannot read, so what 0.2.0 lacks must need a higher feature level. */
     @Test
-    void newCommandsNeedAHigherFeatureLevel() throws IOException {
+    void level1HasOnlyItsOriginalCommands() throws IOException {
         List<String> lines = resource("log-entries.txt").lines().toList();
-        int end = lines.indexOf("# So far " + PREVIOUS + " reads, too.");
+        int end = lines.indexOf("# So far 0.2.0 reads, too.");
 
         assertThat(entries(lines.subList(0, end)))
                 .flatMap(LogEntry::commands)
@@ -219,7 +225,7 @@ class GoldenBytesTest {
     /** It pins the hash of keys, too. */
     @Test
     void aLevel2SnapshotRoundTrips(@TempDir Path directory) throws IOException {
-        byte[] bytes = HexFormat.of().parseHex(resource("snapshot-2.hex").strip());
+        byte[] bytes = snapshot("snapshot-2.hex");
         CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot-2.bin"), bytes), "cluster");
         assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
         assertThat(SnapshotCodecTest.write(SnapshotCodecTest.sampleAtLevel2())).isEqualTo(bytes);
@@ -228,12 +234,20 @@ class GoldenBytesTest {
     /** It pins the hash slots of keys, too. */
     @Test
     void aSnapshotOfAShardRoundTrips(@TempDir Path directory) throws IOException {
-        byte[] bytes = HexFormat.of().parseHex(resource("snapshot-2-shards.hex").strip());
+        byte[] bytes = snapshot("snapshot-2-shards.hex");
         CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot.bin"), bytes), "cluster");
         assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
         assertThat(SnapshotCodecTest.write(ShardSamples.machine())).isEqualTo(bytes);
         assertThat(read.state().shards().describe(0))
                 .isEqualTo(ShardSamples.machine().state().shards().describe(0));
+    }
+
+    @Test
+    void aSnapshotWithSoftLocksLeasesAndATransferRoundTrips(@TempDir Path directory) throws IOException {
+        byte[] bytes = snapshot("snapshot-2-locks.hex");
+        CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot.bin"), bytes), "cluster");
+        assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
+        assertThat(SnapshotCodecTest.write(GoldenSamples.machineWithLocks())).isEqualTo(bytes);
     }
 
     @Test
@@ -249,7 +263,7 @@ class GoldenBytesTest {
 
     @Test
     void anOldSnapshotRoundTrips(@TempDir Path directory) throws IOException {
-        byte[] bytes = HexFormat.of().parseHex(resource("snapshot-1.hex").strip());
+        byte[] bytes = snapshot("snapshot-1.hex");
         CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot-1.bin"), bytes), "cluster");
         assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
         assertThat(SnapshotCodecTest.write(SnapshotCodecTest.sample())).isEqualTo(bytes);

@@ -2,6 +2,7 @@ package io.concordcache.raft.wire;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
@@ -15,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The log entries of the first golden lines, in order. Append-only. */
+/** The log entries of the first golden lines, in order, and the state of a golden snapshot. Append-only. */
 final class GoldenSamples {
     private static final long CACHE = 0x0102_0304_0506_0708L;
     private static final Bytes KEY = Bytes.wrap(new byte[] {'k', 'e', 'y'});
@@ -74,6 +75,26 @@ final class GoldenSamples {
             entry(new Command.Invalidate(new Slot(CACHE, KEY))));
 
     private GoldenSamples() {}
+
+    /** Returns a state with the snapshot records of soft locks, read leases and chunked commands. */
+    static CacheMachine machineWithLocks() {
+        CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
+        ClientId client = new ClientId(1, 2);
+        machine.restore(0).session(client, 0, 0);
+        Command create = new Command.CreateCache(CacheDefinition.named("region"));
+        machine.apply(new LogEntry(1_000, client, 1, 0, List.of(new Command.SetLevel(2), create)));
+        long cache = machine.state().cache("region").id();
+        List<Slot> contended = List.of(new Slot(cache, KEY));
+        List<Command> commands = List.of(
+                new Command.SoftLock(new LockId(7, 1), 60_000, contended, List.of()),
+                new Command.SoftLock(new LockId(7, 2), 60_000, contended, List.of()),
+                new Command.SoftUnlock(new LockId(7, 3), List.of(), List.of()),
+                new Command.Invalidate(new Slot(cache, VALUE)),
+                new Command.RenewLease("m1", 5, 1_000),
+                new Command.Part(0, 0, 2, VALUE));
+        machine.apply(new LogEntry(1_001, client, 2, 1, commands));
+        return machine;
+    }
 
     private static LogEntry entry(Command... commands) {
         return new LogEntry(1_700_000_000_000L, new ClientId(1, 2), 3, 2, List.of(commands));
