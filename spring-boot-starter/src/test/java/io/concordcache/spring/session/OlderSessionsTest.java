@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.backup.Backup;
+import io.concordcache.raft.core.Command;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.marshal.FilterMode;
 import java.net.URISyntaxException;
@@ -16,15 +17,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.mock.env.MockEnvironment;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.core.context.SecurityContext;
 
 /**
- * Sessions that 0.2.0 stored stay usable. The store's clock starts at the time of the backup, so the fixture never expires.
+ * Sessions that older releases stored stay usable. The store's clock starts at the time of the backup, so the fixture never expires.
  *
  * <p>Commit 09af6111 wrote {@code older/sessions-09af6111.backup} with Spring Boot 3.5 on JDK 17: its repository saved
  * three sessions, then {@code Backup.take} ran. {@code cart} has plain attributes; {@code anonymous} logged in as anna and
  * changed its id to {@code login}; {@code permanent} is anna's too and has no timeout. Never regenerate it.
+ *
+ * <p>Commit e16e0ba6 wrote {@code older/sessions-e16e0ba6.backup} with what 0.3.0 adds: the application {@code shop}
+ * registered in the namespace {@code shop}, and saved one session of anna. Never regenerate it.
  */
 @Timeout(60)
 class OlderSessionsTest {
@@ -40,8 +45,11 @@ class OlderSessionsTest {
 
     @BeforeEach
     void restore() throws URISyntaxException {
-        Path backup = Path.of(requireNonNull(getClass().getResource("/older/sessions-09af6111.backup"))
-                .toURI());
+        restore("/older/sessions-09af6111.backup");
+    }
+
+    private void restore(String resource) throws URISyntaxException {
+        Path backup = Path.of(requireNonNull(getClass().getResource(resource)).toURI());
         clock.set(Backup.check(backup).takenAtMillis());
         assertThat(Backup.restore(store, backup, restored -> {}).expired()).isZero();
     }
@@ -88,6 +96,30 @@ class OlderSessionsTest {
         assertThat(repository.findById("login")).isNotNull();
         repository.deleteById("anonymous");
         assertThat(repository.findById("login")).isNull();
+    }
+
+    @Test
+    void aNamespaceKeepsItsSessionsAndApplications() throws URISyntaxException {
+        store.execute(new Command.DestroyCache(
+                store.cache(SessionSettings.DEFAULT_CACHE).id()));
+        restore("/older/sessions-e16e0ba6.backup");
+        SessionSettings office = SessionSettings.of(
+                new MockEnvironment()
+                        .withProperty(SessionSettings.NAMESPACE, "shop")
+                        .withProperty("spring.application.name", "office"),
+                null);
+        AttributeCodec codec = new AttributeCodec(FilterMode.DEFAULT, List.of(), loader);
+        try (ConcordSessionRepository shared =
+                        new ConcordSessionRepository(() -> store, codec, office, loader, event -> {});
+                SessionEntries entries = new SessionEntries(() -> store, office, change -> {})) {
+            assertThat(shared.findByPrincipalName("anna").values())
+                    .map(session -> session.<Integer>getAttribute("visits"))
+                    .containsExactly(3);
+            new ApplicationRegistry(entries, office).register(entries.refresh());
+            assertThat(SessionEntries.set(entries.get(ApplicationRegistry.KEY)))
+                    .map(element -> element.split(" ")[1])
+                    .containsExactlyInAnyOrder("shop", "office");
+        }
     }
 
     @Test
