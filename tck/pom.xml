@@ -108,13 +108,12 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- The TCK has no tags, so the run of only what -Pfull adds would fail here for finding no test. -->
+    <!-- The TCK has no tags, so a selection by tag would fail here for finding no test. -->
     <profile>
       <id>selected-by-tag</id>
       <activation>
         <property>
           <name>groups</name>
-          <value>slow,system,sampled</value>
         </property>
       </activation>
       <properties>
