@@ -20,10 +20,11 @@ import java.util.Optional;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.data.domain.Pageable;
 import org.springframework.data.domain.Sort;
 
@@ -37,9 +38,13 @@ import org.springframework.data.domain.Sort;
  * <p>{@code older/09af6111.zip} was written the same way by release 0.2.0, with {@code snapshot.entries=120} and the
  * caches that {@link #checkAlteredDefinitions} and {@link #checkNewValueForms} describe. The directory was copied while
  * the store was idle but running, so it has a snapshot and a log tail. Never regenerate it.
+ *
+ * <p>{@code older/e16e0ba6.zip} has the same contents, written by release 0.3.0 at feature level 2. Guarded loads
+ * filled the cache {@code few}. Never regenerate it.
  */
 class OlderDataTest {
     private static final String RELEASE_0_2_0 = "09af6111";
+    private static final String RELEASE_0_3_0 = "e16e0ba6";
 
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
 
@@ -47,7 +52,7 @@ class OlderDataTest {
     private Path temporary;
 
     static List<String> commits() {
-        return List.of("9c78921", RELEASE_0_2_0);
+        return List.of("9c78921", RELEASE_0_2_0, RELEASE_0_3_0);
     }
 
     private void unpack(String commit) throws IOException {
@@ -154,21 +159,30 @@ class OlderDataTest {
         assertThat(wrong).isEmpty();
     }
 
-    @Test
-    void aDirectoryKeepsAlteredDefinitionsAndNewValueForms() throws IOException {
-        unpack(RELEASE_0_2_0);
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0})
+    void aDirectoryKeepsAlteredDefinitionsAndNewValueForms(String commit) throws IOException {
+        unpack(commit);
         ConcordCacheManager manager = start();
         checkAlteredDefinitions(manager);
         checkNewValueForms(manager);
     }
 
-    @Test
-    void aBackupKeepsAlteredDefinitionsAndNewValueForms() throws IOException {
-        unpack(RELEASE_0_2_0);
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0})
+    void aBackupKeepsAlteredDefinitionsAndNewValueForms(String commit) throws IOException {
+        unpack(commit);
         ConcordCacheManager manager = open("concord:local?cluster.name=restored");
         Backup.restore(manager.store(), temporary.resolve("backup"), restored -> {});
         checkAlteredDefinitions(manager);
         checkNewValueForms(manager);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9c78921, 1", "09af6111, 1", "e16e0ba6, 2"})
+    void aDirectoryKeepsItsFeatureLevel(String commit, int level) throws IOException {
+        unpack(commit);
+        assertThat(start().store().admin().status().featureLevel()).isEqualTo(level);
     }
 
     /**

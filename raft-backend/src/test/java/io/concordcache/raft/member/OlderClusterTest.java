@@ -8,44 +8,35 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.member.identity.IdentityFile;
 import io.concordcache.raft.member.identity.IncarnationFiles;
-import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.link.RaftPeers;
-import io.concordcache.raft.ratis.log.LogFiles;
-import io.concordcache.raft.ratis.log.MemberLog;
-import io.concordcache.raft.ratis.storage.SnapshotFile;
 import io.concordcache.raft.settings.ClusterSettings;
-import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.wire.CommandCodec;
-import io.concordcache.raft.wire.SnapshotCodec;
+import io.concordcache.raft.wire.ClusterId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.protocol.RaftGroupMemberId;
+import java.util.stream.Stream;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageImpl;
-import org.apache.ratis.statemachine.TransactionContext;
-import org.apache.ratis.util.SizeInBytes;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Reads the directories of a 0.2.0 cluster in which one member has a later incarnation (ADR 24). The Raft configuration
- * contains the members' ports, so the tests call the readers that a member uses at startup instead of starting members.
+ * Reads the directories of older clusters in which one member has a later incarnation (ADR 24).
  *
  * <p>Commit 09af6111 wrote {@code older/cluster-09af6111.zip}: a {@link LocalCluster} of {@link #MEMBERS} stored 10
  * entries and took snapshots, m3 restarted with an empty directory, and 10 more entries followed. The directories were
- * copied while the cluster was idle but running. Never regenerate it.
+ * copied while the cluster was idle but running. Commit e16e0ba6 (0.3.0) wrote {@code older/cluster-e16e0ba6.zip} the
+ * same way, with further snapshots after the restart. Never regenerate them.
  */
 class OlderClusterTest {
-    private static final String CLUSTER = "concord";
+    private static final String RELEASE_0_2_0 = "09af6111";
+    private static final String RELEASE_0_3_0 = "e16e0ba6";
     private static final String NEW_M3 = "m3+c3880bd6";
     private static final List<Member> MEMBERS = List.of(
             Member.parse("m1=127.0.0.1:17801"), Member.parse("m2=127.0.0.1:17802"), Member.parse("m3=127.0.0.1:17803"));
@@ -53,9 +44,13 @@ class OlderClusterTest {
     @TempDir
     private Path temporary;
 
-    @BeforeEach
-    void unpack() throws IOException {
-        Archives.unpack(getClass(), "/older/cluster-09af6111.zip", temporary);
+    static Stream<Arguments> directories() {
+        return Stream.of(RELEASE_0_2_0, RELEASE_0_3_0)
+                .flatMap(commit -> MEMBERS.stream().map(member -> Arguments.of(commit, member.name())));
+    }
+
+    private void unpack(String commit) throws IOException {
+        Archives.unpack(getClass(), "/older/cluster-" + commit + ".zip", temporary);
     }
 
     /** The member as it starts on its directory, given settings that only have its name. */
@@ -73,7 +68,8 @@ class OlderClusterTest {
     }
 
     @Test
-    void membersResumeTheirIncarnations() {
+    void membersResumeTheirIncarnations() throws IOException {
+        unpack(RELEASE_0_2_0);
         assertThat(MEMBERS).map(this::resumed).map(Member::id).containsExactly("m1", "m2", NEW_M3);
         assertThat(ClusterSettings.memberOf(temporary.resolve("m3"))).isEqualTo("m3");
         assertThat(MEMBERS)
@@ -82,7 +78,25 @@ class OlderClusterTest {
     }
 
     @Test
-    void foundersRememberTheOriginalIncarnations() {
+    void membersKeepTheClusterIdAndTheInitialMembership() throws IOException {
+        unpack(RELEASE_0_3_0);
+        assertThat(MEMBERS).map(member -> identity(member).clusterId()).containsOnly(new ClusterId(0xbd91b1f3395190bfL, 0));
+        assertThat(identity(MEMBERS.get(0)).initialMembership().voters()).hasSameElementsAs(MEMBERS);
+        assertThat(MEMBERS).map(this::resumed).map(Member::id).containsExactly("m1", "m2", "m3+ff6a3fe6");
+    }
+
+    @Test
+    void theBootstrappingMemberRemembersTheOriginalIncarnations() throws IOException {
+        unpack(RELEASE_0_3_0);
+        IdentityFile m1 = identity(MEMBERS.get(0));
+        assertThat(m1.directoryNumberOf("m2"))
+                .isEqualTo(identity(MEMBERS.get(1)).incarnation());
+        assertThat(m1.directoryNumberOf("m3")).isEqualTo(0xf05cf85eab823e61L);
+    }
+
+    @Test
+    void foundersRememberTheOriginalIncarnations() throws IOException {
+        unpack(RELEASE_0_2_0);
         IdentityFile m1 = identity(MEMBERS.get(0));
         IdentityFile m2 = identity(MEMBERS.get(1));
         assertThat(m1.directoryNumberOf("m2")).isEqualTo(m2.incarnation());
@@ -94,9 +108,10 @@ class OlderClusterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"m1", "m2", "m3"})
-    void theConfigurationHasTheNewIncarnation(String name) throws IOException {
-        try (RaftStorage storage = storage(name)) {
+    @MethodSource("directories")
+    void theConfigurationHasTheNewIncarnation(String commit, String name) throws IOException {
+        unpack(commit);
+        try (RaftStorage storage = new MemberDirectoryReader(temporary, name).storage()) {
             RaftConfiguration configuration = ((RaftStorageImpl) storage).readRaftConfiguration();
             assertThat(configuration.getCurrentPeers())
                     .map(RaftPeers::member)
@@ -108,64 +123,22 @@ class OlderClusterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"m1", "m2", "m3"})
-    void snapshotAndLogTailHoldAllEntries(String name) throws IOException {
-        SnapshotFile snapshot =
-                requireNonNull(SnapshotFile.newest(SnapshotFile.list(group(name).resolve("sm"))));
-        CacheMachine machine = SnapshotCodec.read(snapshot.file(), CLUSTER);
+    @MethodSource("directories")
+    void snapshotAndLogTailHoldAllEntries(String commit, String name) throws IOException {
+        unpack(commit);
+        MemberDirectoryReader directory = new MemberDirectoryReader(temporary, name);
+        CacheMachine machine = directory.readSnapshot();
+        assertThat(machine.state().level()).isEqualTo(commit.equals(RELEASE_0_2_0) ? 1 : 2);
         long cache = requireNonNull(machine.state().cache("c")).id();
-        assertThat(machine.state().size(cache)).isEqualTo(10);
+        boolean snapshotFollowsEleventhPut = commit.equals(RELEASE_0_3_0) && name.equals("m3");
+        assertThat(machine.state().size(cache)).isEqualTo(snapshotFollowsEleventhPut ? 11 : 10);
 
-        replay(name, snapshot.index(), machine);
+        directory.replay(machine);
 
         assertThat(machine.state().size(cache)).isEqualTo(20);
         for (int i = 0; i < 20; i++) {
             Entry entry = requireNonNull(machine.state().get(cache, TextCache.bytes("k" + i)));
             assertThat(entry.value()).isEqualTo(TextCache.bytes("v" + i));
         }
-    }
-
-    private Path group(String name) {
-        return RatisMember.groupDirectory(temporary.resolve(name), CLUSTER);
-    }
-
-    private RaftStorage storage(String name) throws IOException {
-        RaftStorage storage = RaftStorage.newBuilder()
-                .setDirectory(group(name).toFile())
-                .setOption(RaftStorage.StartupOption.RECOVER)
-                .setStorageFreeSpaceMin(SizeInBytes.valueOf(0))
-                .build();
-        storage.initialize();
-        return storage;
-    }
-
-    private void replay(String name, long snapshotIndex, CacheMachine machine) throws IOException {
-        long last = LogFiles.check(group(name).resolve("current"), snapshotIndex);
-        RaftGroupMemberId id = RaftGroupMemberId.valueOf(RaftPeers.raftId(name), RatisMember.groupId(CLUSTER));
-        try (RaftStorage storage = storage(name);
-                MemberLog log = new MemberLog(id, storage, Durability.DISK, new NoOpListener())) {
-            log.open(snapshotIndex, configuration -> {});
-            for (long index = snapshotIndex + 1; index <= last; index++) {
-                LogEntryProto entry = requireNonNull(log.get(index));
-                if (entry.hasStateMachineLogEntry()) {
-                    machine.apply(CommandCodec.decode(
-                            entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
-                }
-            }
-        }
-    }
-
-    private static final class NoOpListener implements MemberLog.Listener {
-        @Override
-        public void appending(LogEntryProto entry, TransactionContext request) {}
-
-        @Override
-        public void configured() {}
-
-        @Override
-        public void synced() {}
-
-        @Override
-        public void failed(IOException cause, @Nullable LogEntryProto entry) {}
     }
 }
