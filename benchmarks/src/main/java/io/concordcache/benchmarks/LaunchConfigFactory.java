@@ -20,8 +20,8 @@ record LaunchConfigFactory(Path peers, CpuAffinity cores) {
     /** Configures an embedded member, with additional JVM arguments. */
     NodeProcess.Launch member(SystemUnderTest candidate, String heap, List<String> more)
             throws BenchmarkFailedException {
-        List<String> arguments =
-                Stream.concat(candidate.jvmArguments(heap).stream(), more.stream()).toList();
+        List<String> arguments = Stream.concat(candidate.jvmArguments(heap).stream(), more.stream())
+                .toList();
         return new NodeProcess.Launch(candidate.subject(), classPath(candidate), arguments, heap, cores);
     }
 

@@ -108,7 +108,12 @@ class PageTest {
         assertThat(sheets.get("others").figures())
                 .contains(
                         new Figure("Concord 0.1.0, leader", "get hit, immutable value, 1 thread", 1, Unit.TIMES),
-                        new Figure("Hazelcast 5.7.0", "get hit, immutable value, 1 thread", 800, Unit.TIMES, Caveat.UNSETTLED),
+                        new Figure(
+                                "Hazelcast 5.7.0",
+                                "get hit, immutable value, 1 thread",
+                                800,
+                                Unit.TIMES,
+                                Caveat.UNSETTLED),
                         new Figure("Concord 0.1.0, leader", "put, 1 thread, median", 1, Unit.TIMES, Caveat.UNSETTLED));
         assertThat(sheets.get("heap").figures())
                 .contains(new Figure("Hazelcast", "1,000,000 entries", 300, Unit.BYTES));
@@ -181,7 +186,12 @@ class PageTest {
         Map<SystemUnderTest, FixedRateWorkload.Result> part = new EnumMap<>(Map.of(
                 SystemUnderTest.CONCORD, new FixedRateWorkload.Result(done(1000, 1000, 2000), done(100)),
                 SystemUnderTest.HAZELCAST, new FixedRateWorkload.Result(done(500), done(200))));
-        assertThat(new FigureTable("", "", "", List.of(), ColdStartBenchmark.figures(List.of(part, part), 60, ", busy machine"))
+        assertThat(new FigureTable(
+                                "",
+                                "",
+                                "",
+                                List.of(),
+                                ColdStartBenchmark.figures(List.of(part, part), 60, ", busy machine"))
                         .toMarkdown())
                 .isEqualTo("""
                         |  | Concord, median | Hazelcast, median | Concord, p99 | Hazelcast, p99 |

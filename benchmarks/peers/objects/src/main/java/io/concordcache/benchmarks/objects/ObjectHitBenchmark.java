@@ -142,7 +142,9 @@ public final class ObjectHitBenchmark {
 
     private static void write(List<HitMeasurement> cells, List<String> configurations, Path file) throws IOException {
         FigureTable sheet = FigureTable.now(
-                COMMAND, configurations, cells.stream().map(HitMeasurement::figure).toList());
+                COMMAND,
+                configurations,
+                cells.stream().map(HitMeasurement::figure).toList());
         Files.writeString(file, sheet.toText());
         System.out.println(sheet.toMarkdown());
     }
