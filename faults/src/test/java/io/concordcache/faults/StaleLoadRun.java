@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
 
 /** Three members and a client under faults, each with an application of {@code faults.loads}, and their PostgreSQL server. */
 final class StaleLoadRun implements AutoCloseable {
-    private static final List<Fault.Kind> KINDS = List.of(
+    static final List<Fault.Kind> KINDS = List.of(
             Fault.Kind.KILL_LEADER,
             Fault.Kind.KILL_FOLLOWER,
             Fault.Kind.KILL_CLIENT,
@@ -44,6 +44,7 @@ final class StaleLoadRun implements AutoCloseable {
     private final Child database;
     private final Thread shutdownHook = new Thread(this::end, "end");
     private final Set<String> sessionsWithApplication = new HashSet<>();
+    private int faults;
 
     /** @param databaseDirectory empty, and within reach of the user {@code postgres} */
     StaleLoadRun(Path output, Path databaseDirectory, long seed) throws IOException {
@@ -72,6 +73,11 @@ final class StaleLoadRun implements AutoCloseable {
         return ledger;
     }
 
+    /** The number of faults injected so far. */
+    int faults() {
+        return faults;
+    }
+
     /** Starts the cluster, and the applications once it has this feature level. */
     void start(int level) {
         for (String id : nodes.members()) {
@@ -84,13 +90,14 @@ final class StaleLoadRun implements AutoCloseable {
         awaitApplications();
     }
 
-    /** Injects one fault after the other until the condition holds or the time is over; returns how long that took. */
-    Duration injectUntil(BooleanSupplier isDone, Duration limit) throws IOException {
+    /** Injects one fault after the other until the condition holds or the time is over. */
+    void injectUntil(BooleanSupplier isDone, Duration limit) throws IOException {
         long start = System.nanoTime();
         while (!isDone.getAsBoolean() && since(start).compareTo(limit) < 0) {
             Fault fault = plan.next();
             FaultInjector.pause(REST_MILLIS + fault.restMillis());
             String target = injector.inject(fault, unused -> {}).target();
+            faults++;
             awaitApplications();
             System.out.printf(
                     "%4d s %,10d reads  fault %d: %s %s%n",
@@ -100,7 +107,6 @@ final class StaleLoadRun implements AutoCloseable {
                     fault.kind().text(),
                     target);
         }
-        return since(start);
     }
 
     private static Duration since(long nanos) {
@@ -112,9 +118,11 @@ final class StaleLoadRun implements AutoCloseable {
         for (String id : nodes.all()) {
             awaitAnswer(id, "probe", "ok");
             if (sessionsWithApplication.add(nodes.session(id))) {
+                ledger.setThrottled(true);
                 awaitAnswer(id, "application " + url + " " + ledgerFile, "ok");
             }
         }
+        ledger.setThrottled(false);
     }
 
     private void awaitAnswer(String id, String command, String expected) {

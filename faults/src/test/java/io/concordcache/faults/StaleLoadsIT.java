@@ -1,6 +1,7 @@
 package io.concordcache.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.faults.loads.LoadPath;
 import io.concordcache.faults.loads.SharedVersionLedger;
@@ -22,8 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(7_200)
 class StaleLoadsIT {
     private static final long READS = SampleSize.of("stale.reads", 1_000_000);
+    /** At full size, each kind of fault occurs. */
+    private static final long FAULTS = Math.max(3, SampleSize.of("stale.faults", StaleLoadRun.KINDS.size()));
+
     private static final long SEED = Long.getLong("stale.seed", System.nanoTime() & 0xffffff);
-    private static final Duration LIMIT = Duration.ofHours(1);
+    private static final Duration LIMIT = Duration.ofSeconds(SampleSize.of("stale.seconds", 3_600));
     private static final Duration CANARY_LIMIT = Duration.ofMinutes(1);
 
     @TempDir
@@ -36,7 +40,9 @@ class StaleLoadsIT {
             ledger = run.ledger();
             run.start(FeatureLevel.LATEST);
             run.injectUntil(
-                    () -> ledger.total(Count.READS) >= READS
+                    () -> (run.faults() >= FAULTS
+                                    && ledger.total(Count.READS) >= READS
+                                    && hasRefusalsOnEachPath(ledger))
                             || ledger.total(Count.STALE) + ledger.total(Count.ERRORS) > 0,
                     LIMIT);
         }
@@ -58,19 +64,20 @@ class StaleLoadsIT {
                 .isPositive();
     }
 
-    /** Goes on after the first stale read, to show which paths the test can catch. */
+    private static boolean hasRefusalsOnEachPath(SharedVersionLedger ledger) {
+        return Arrays.stream(LoadPath.values()).allMatch(path -> ledger.get(path, Count.REFUSED) > 0);
+    }
+
     @Test
     void withoutTheGuardAStaleReadIsFoundWithinAMinute() throws IOException {
         try (StaleLoadRun run = newRun("canary")) {
             SharedVersionLedger ledger = run.ledger();
             run.start(FeatureLevel.INITIAL);
-            Duration untilFound = run.injectUntil(() -> ledger.total(Count.STALE) > 0, CANARY_LIMIT);
-            run.injectUntil(
-                    () -> Arrays.stream(LoadPath.values()).allMatch(path -> ledger.get(path, Count.STALE) > 0),
-                    CANARY_LIMIT.minus(untilFound));
 
-            assertThat(ledger.total(Count.STALE)).as("stale reads").isPositive();
-            assertThat(untilFound).isLessThan(CANARY_LIMIT);
+            await().atMost(CANARY_LIMIT)
+                    .untilAsserted(() -> assertThat(ledger.total(Count.STALE))
+                            .as("stale reads")
+                            .isPositive());
         }
     }
 

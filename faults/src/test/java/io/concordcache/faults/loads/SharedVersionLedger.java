@@ -36,15 +36,16 @@ public final class SharedVersionLedger {
     }
 
     private static final VarHandle LONGS = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
+    private static final int THROTTLED_OFFSET =
+            (LoadPath.allRows() + LoadPath.values().length * Count.values().length) * Long.BYTES;
 
     private final ByteBuffer memory;
 
     /** Creates the file if there is none. */
     public SharedVersionLedger(Path file) {
-        long slots = LoadPath.allRows() + (long) LoadPath.values().length * Count.values().length;
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            memory = channel.map(FileChannel.MapMode.READ_WRITE, 0, slots * Long.BYTES);
+            memory = channel.map(FileChannel.MapMode.READ_WRITE, 0, THROTTLED_OFFSET + Long.BYTES);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -60,6 +61,15 @@ public final class SharedVersionLedger {
 
     long acknowledged(int row) {
         return (long) LONGS.getVolatile(memory, row * Long.BYTES);
+    }
+
+    /** Slows all callers down, so that a starting application gets CPU time. */
+    public void setThrottled(boolean throttled) {
+        LONGS.setVolatile(memory, THROTTLED_OFFSET, throttled ? 1L : 0L);
+    }
+
+    boolean isThrottled() {
+        return (long) LONGS.getVolatile(memory, THROTTLED_OFFSET) != 0;
     }
 
     void add(LoadPath path, Count count, long amount) {

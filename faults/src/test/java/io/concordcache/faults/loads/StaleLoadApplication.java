@@ -27,6 +27,7 @@ public final class StaleLoadApplication {
     private static final int WRITERS = 2;
     private static final long READ_PAUSE_MILLIS = 1;
     private static final long WRITE_PAUSE_MILLIS = 80;
+    private static final long THROTTLED_PAUSE_MILLIS = 500;
     private static final int ROWS_PER_CALL = 3;
     /** A stale value shows in the reads after the one that loaded it. */
     private static final int READS_IN_A_ROW = 4;
@@ -93,7 +94,7 @@ public final class StaleLoadApplication {
         Runnable caller = () -> {
             while (true) {
                 callOnce(subjects.get(ThreadLocalRandom.current().nextInt(subjects.size())), call);
-                pause(pauseMillis);
+                pause(ledger.isThrottled() ? THROTTLED_PAUSE_MILLIS : pauseMillis);
             }
         };
         for (int i = 1; i <= threads; i++) {
