@@ -445,8 +445,10 @@ final class RollingUpgradeRun {
             return;
         }
         String found = await(members + " have one cluster id", () -> {
-            List<String> answers =
-                    members.stream().map(id -> said(id, "cluster-id")).distinct().toList();
+            List<String> answers = members.stream()
+                    .map(id -> said(id, "cluster-id"))
+                    .distinct()
+                    .toList();
             return answers.size() == 1 && answers.get(0).matches("id (?!null$).+") ? answers.get(0) : null;
         });
         System.out.println(members + " have the cluster " + found);

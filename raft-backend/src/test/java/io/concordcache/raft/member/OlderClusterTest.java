@@ -80,7 +80,9 @@ class OlderClusterTest {
     @Test
     void membersKeepTheClusterIdAndTheInitialMembership() throws IOException {
         unpack(RELEASE_0_3_0);
-        assertThat(MEMBERS).map(member -> identity(member).clusterId()).containsOnly(new ClusterId(0xbd91b1f3395190bfL, 0));
+        assertThat(MEMBERS)
+                .map(member -> identity(member).clusterId())
+                .containsOnly(new ClusterId(0xbd91b1f3395190bfL, 0));
         assertThat(identity(MEMBERS.get(0)).initialMembership().voters()).hasSameElementsAs(MEMBERS);
         assertThat(MEMBERS).map(this::resumed).map(Member::id).containsExactly("m1", "m2", "m3+ff6a3fe6");
     }

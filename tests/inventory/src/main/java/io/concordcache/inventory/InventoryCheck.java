@@ -29,7 +29,8 @@ public final class InventoryCheck {
         Tier tier = Tier.valueOf(System.getProperty("inventory.tier", "default").toUpperCase(Locale.ROOT));
         Result result = check(root, tier, root.resolve(System.getProperty("inventory.reports", "")));
         if (!result.missing().isEmpty()) {
-            System.err.printf("These tests are in the tier '%s', but '%s' has not run them:%n", tier.label(), tier.command());
+            System.err.printf(
+                    "These tests are in the tier '%s', but '%s' has not run them:%n", tier.label(), tier.command());
             result.missing().forEach(test -> System.err.println("  " + test));
             System.err.println("Check their class names, tags and conditions: see \"Test tiers\" in CONTRIBUTING.md.");
             System.exit(1);

@@ -22,7 +22,14 @@ import java.util.stream.Stream;
 final class TestScanner {
     /** The simple names of the annotations of JUnit, jqwik and ArchUnit that declare a test. */
     private static final Set<String> TEST_ANNOTATIONS = Set.of(
-            "Test", "ParameterizedTest", "RepeatedTest", "TestFactory", "TestTemplate", "Property", "Example", "ArchTest");
+            "Test",
+            "ParameterizedTest",
+            "RepeatedTest",
+            "TestFactory",
+            "TestTemplate",
+            "Property",
+            "Example",
+            "ArchTest");
 
     private final Map<JavaClass, List<JavaClass>> innerClasses;
 
@@ -46,7 +53,8 @@ final class TestScanner {
         if (isBaseClass(type) || !visited.add(type)) {
             return;
         }
-        List<JavaClass> hierarchy = Stream.concat(type.getClassHierarchy().stream(), type.getAllRawInterfaces().stream())
+        List<JavaClass> hierarchy = Stream.concat(
+                        type.getClassHierarchy().stream(), type.getAllRawInterfaces().stream())
                 .toList();
         Set<String> classTags = new HashSet<>(outerTags);
         hierarchy.forEach(owner -> classTags.addAll(tags(owner.getAnnotations())));
@@ -62,7 +70,9 @@ final class TestScanner {
                     tests.put(new TestId(reportedType, member.getName()), Tier.ofTags(tags));
                 }
             }
-            innerClasses.getOrDefault(owner, List.of()).forEach(inner -> collect(suite, inner, classTags, visited, tests));
+            innerClasses
+                    .getOrDefault(owner, List.of())
+                    .forEach(inner -> collect(suite, inner, classTags, visited, tests));
         }
     }
 
@@ -73,7 +83,8 @@ final class TestScanner {
 
     private static boolean isTest(JavaMember member) {
         return member.getAnnotations().stream()
-                .anyMatch(annotation -> TEST_ANNOTATIONS.contains(annotation.getRawType().getSimpleName()));
+                .anyMatch(annotation ->
+                        TEST_ANNOTATIONS.contains(annotation.getRawType().getSimpleName()));
     }
 
     private static Set<String> tags(Collection<? extends JavaAnnotation<?>> annotations) {

@@ -27,15 +27,18 @@ class InventoryCheckTest {
     }
 
     private void compile(String module, String source) throws IOException {
-        Path file = Files.createDirectories(root.resolve(module + "/src/test/java")).resolve("Source.java");
+        Path file =
+                Files.createDirectories(root.resolve(module + "/src/test/java")).resolve("Source.java");
         Files.writeString(file, "import org.junit.jupiter.api.*;" + source);
         String classes = root.resolve(module + "/target/test-classes").toString();
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "-d", classes, file.toString()))
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-d", classes, file.toString()))
                 .isZero();
     }
 
     private void report(String suite, String cases) throws IOException {
-        Files.writeString(root.resolve("TEST-" + suite + ".xml"), "<testsuite name='" + suite + "'>" + cases + "</testsuite>");
+        Files.writeString(
+                root.resolve("TEST-" + suite + ".xml"), "<testsuite name='" + suite + "'>" + cases + "</testsuite>");
     }
 
     private List<String> missing(Tier tier) throws IOException {
@@ -65,7 +68,8 @@ class InventoryCheckTest {
                 <testcase classname='ATest' name='b'><skipped/></testcase>""");
         report("ATest(oldest)", "<testcase classname='ATest(oldest)' name='a(int)[1]'/>");
 
-        assertThat(InventoryCheck.check(root, Tier.DEFAULT, root)).isEqualTo(new InventoryCheck.Result(2, List.of("ATest#b")));
+        assertThat(InventoryCheck.check(root, Tier.DEFAULT, root))
+                .isEqualTo(new InventoryCheck.Result(2, List.of("ATest#b")));
     }
 
     @Test

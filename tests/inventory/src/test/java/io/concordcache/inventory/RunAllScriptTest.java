@@ -47,7 +47,12 @@ class RunAllScriptTest {
         List<String> command = new ArrayList<>(List.of(root.resolve("tests/run").toString(), "all"));
         command.addAll(List.of(arguments));
         Path output = Files.createTempFile(root, "output", ".txt");
-        return new Run(new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start(), output);
+        return new Run(
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start(),
+                output);
     }
 
     private List<String> ran() throws IOException {
@@ -88,7 +93,10 @@ class RunAllScriptTest {
 
     @Test
     void anInterruptionEndsTheStepAndTheNextRunResumesWithIt() throws Exception {
-        steps("a - echo a >>ran", "b - echo b >>ran; test -f started || { touch started; tail -f ran | cat; }", "c - echo c >>ran");
+        steps(
+                "a - echo a >>ran",
+                "b - echo b >>ran; test -f started || { touch started; tail -f ran | cat; }",
+                "c - echo c >>ran");
         Run first = start();
         try {
             await().forever().until(() -> Files.exists(root.resolve("started")));
@@ -97,7 +105,9 @@ class RunAllScriptTest {
             first.process().destroy();
         }
 
-        assertThat(first.exitsWith(130)).containsPattern("b +not run .* interrupted").contains("1 passed, 0 failed, 2 not run");
+        assertThat(first.exitsWith(130))
+                .containsPattern("b +not run .* interrupted")
+                .contains("1 passed, 0 failed, 2 not run");
         start("--resume").exitsWith(0); // a surviving process would hold the lock
         assertThat(ran()).containsExactly("a", "b", "b", "c");
     }
