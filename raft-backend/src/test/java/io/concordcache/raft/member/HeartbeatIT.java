@@ -8,6 +8,7 @@ import io.concordcache.raft.tls.TestCa;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +48,28 @@ class HeartbeatIT {
             assertThat(proxies).extracting(SlowProxy::bytesDuringDelay).allMatch(bytes -> bytes < 100_000);
             assertThat(TextCache.get(cluster.follower(), cache, "k", ReadLevel.LINEARIZABLE))
                     .hasSize(3_000_000);
+        }
+    }
+
+    @Test
+    void handshakesThatOutlastTheElectionTimeoutDoNotPreventAFailover() throws Exception {
+        List<Member> ports = LocalCluster.freeMembers("m1", "m2", "m3", "l1", "l2", "l3");
+        try (SlowProxy one = SlowProxy.forMember(ports, 0);
+                SlowProxy two = SlowProxy.forMember(ports, 1);
+                SlowProxy three = SlowProxy.forMember(ports, 2);
+                LocalCluster cluster = LocalCluster.start(
+                        ports.subList(0, 3),
+                        settings -> SlowProxy.behindProxy(
+                                LocalCluster.withTls(settings, AUTHORITY, security -> security), ports))) {
+            long cache = TextCache.create(cluster.store("m1"));
+            String leader = cluster.leader();
+            MemberStore survivor = cluster.store(leader.equals("m1") ? "m2" : "m1");
+            List.of(one, two, three).forEach(proxy -> proxy.delayEachHandshake(Duration.ofMillis(1_400)));
+
+            cluster.stop(leader);
+            TextCache.put(survivor, cache, "k", "v");
+
+            assertThat(TextCache.get(survivor, cache, "k", ReadLevel.LINEARIZABLE)).isEqualTo("v");
         }
     }
 }

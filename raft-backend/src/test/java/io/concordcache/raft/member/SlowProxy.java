@@ -29,6 +29,7 @@ final class SlowProxy implements AutoCloseable {
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
     private final AtomicLong forwarded = new AtomicLong();
     private final AtomicReference<Duration> handshakeDelay = new AtomicReference<>();
+    private volatile Duration eachHandshakeDelay = Duration.ZERO;
     private volatile long bytesDuringDelay;
     private volatile CompletableFuture<?> grpcRelease = CompletableFuture.completedFuture(null);
     private volatile boolean hasHeld;
@@ -64,6 +65,11 @@ final class SlowProxy implements AutoCloseable {
     /** Delays the handshake of the next TLS link. */
     void delayNextHandshake(Duration delay) {
         handshakeDelay.set(delay);
+    }
+
+    /** Delays the handshakes of all TLS links from now on. */
+    void delayEachHandshake(Duration delay) {
+        eachHandshakeDelay = delay;
     }
 
     /** Returns the bytes that other connections carried while that handshake was delayed. */
@@ -115,6 +121,7 @@ final class SlowProxy implements AutoCloseable {
 
     private void delay(byte[] preface) {
         if (Arrays.equals(preface, RawPeer.MAGIC_TLS)) {
+            LockSupport.parkNanos(eachHandshakeDelay.toNanos());
             Duration delay = handshakeDelay.getAndSet(null);
             if (delay != null) {
                 long before = forwarded.get();

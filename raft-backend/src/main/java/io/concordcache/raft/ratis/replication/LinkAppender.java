@@ -4,9 +4,7 @@ import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.AdaptiveTimeout;
 import io.concordcache.raft.ratis.link.Link;
-import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.wire.ClusterId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -79,8 +77,7 @@ public final class LinkAppender extends LogAppenderBase {
     private record InFlightRequest(long firstIndex, boolean hasEntries, long bytes, Timestamp at, long nanos) {}
 
     private final ScheduledExecutorService timer;
-    private final LinkCompression compression;
-    private final @Nullable Tls tls;
+    private final FollowerConnector connector;
     private final Supplier<ReplicationPriority> urgency;
     private final Supplier<ClusterId> clusterId;
     private final AtomicBoolean batchScheduled = new AtomicBoolean();
@@ -114,16 +111,14 @@ public final class LinkAppender extends LogAppenderBase {
             LeaderState state,
             FollowerInfo follower,
             ScheduledExecutorService timer,
-            LinkCompression compression,
-            @Nullable Tls tls,
+            FollowerConnector connector,
             Supplier<ReplicationPriority> urgency,
             Supplier<ClusterId> clusterId) {
         super(division, state, follower);
         this.urgency = urgency;
         this.clusterId = clusterId;
         this.timer = timer;
-        this.compression = compression;
-        this.tls = tls;
+        this.connector = connector;
         this.heartbeats = new HeartbeatLink(this, this::connect, timer, () -> link != null);
         this.maxBytes = RaftServerConfigKeys.Log.Appender.bufferByteLimit(
                         division.getRaftServer().getProperties())
@@ -132,14 +127,12 @@ public final class LinkAppender extends LogAppenderBase {
 
     /** Connects to the follower. */
     private Link connect(String threadName, Link.Receiver receiver) throws IOException {
-        Member address = Member.parse(getFollower().getPeer().getAddress());
-        return Link.connect(
-                InetSocketAddress.createUnresolved(address.host(), address.port()),
-                threadName,
-                timer,
-                compression,
-                tls,
-                receiver);
+        return connector.connect(address(), threadName, receiver);
+    }
+
+    private InetSocketAddress address() {
+        Member follower = Member.parse(getFollower().getPeer().getAddress());
+        return InetSocketAddress.createUnresolved(follower.host(), follower.port());
     }
 
     @Override
@@ -418,7 +411,7 @@ public final class LinkAppender extends LogAppenderBase {
 
     private Link connect() throws IOException {
         ReplyReceiver answers = new ReplyReceiver();
-        Link connected = connect("concord-append", answers);
+        Link connected = connector.connectForTerm(address(), answers, this::isRunning);
         heartbeats.onMainConnected();
         lock.lock();
         try {

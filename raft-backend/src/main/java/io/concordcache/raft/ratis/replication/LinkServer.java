@@ -86,6 +86,7 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
     private final @Nullable Tls tls;
     private final MemberAuthenticator members;
     private final LargeCallLimiter largeCalls;
+    private final FollowerConnector followers;
     private final AtomicInteger handshakes = new AtomicInteger();
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private final ExecutorService executor = Executors.newCachedThreadPool(StoreThreads.daemon("concord-call"));
@@ -109,6 +110,7 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
         this.compression = compression;
         this.tls = tls;
         this.members = members;
+        this.followers = new FollowerConnector(timer, compression, tls);
         timer.setRemoveOnCancelPolicy(true);
     }
 
@@ -117,8 +119,8 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
         return timer;
     }
 
-    public LinkCompression compression() {
-        return compression;
+    public FollowerConnector followers() {
+        return followers;
     }
 
     /** Returns the member's TLS for incoming and outgoing connections, or null for none. */
@@ -264,6 +266,7 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
         links.forEach(Link::close);
         executor.shutdownNow();
         timer.shutdownNow();
+        followers.close();
         onClose.run();
     }
 

@@ -257,8 +257,7 @@ public final class HookedRpcType implements RpcType {
                             division.getInfo().getCurrentTerm()),
                     follower,
                     links.timer(),
-                    links.compression(),
-                    links.tls(),
+                    links.followers(),
                     () -> machine.followers().priority(follower, hooks::isAwaited),
                     guard::clusterId);
             machine.followers().add(division, state, appender);
