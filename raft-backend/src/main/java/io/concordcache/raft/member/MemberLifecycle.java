@@ -221,13 +221,13 @@ final class MemberLifecycle {
                         + Objects.requireNonNullElse(
                                 components.statusReporter.problem(), usual + "; see concord status"));
             }
-            if (Thread.currentThread().isInterrupted()) {
-                throw new StartException("interrupted while the store was starting");
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(START_PAUSE_MILLIS));
+            pauseStart(START_PAUSE_MILLIS);
         }
         if (cluster.self().isLaterLife()) {
             awaitConnections();
+            if (ended().isDone()) {
+                return false;
+            }
         }
         try {
             new IncarnationFiles(components.directory.path(), components.settings.clusterName()).deleteRetired();
@@ -243,16 +243,21 @@ final class MemberLifecycle {
      */
     private void awaitConnections() {
         long began = System.nanoTime();
-        while (System.nanoTime() - began < CONNECT_NANOS
-                && !ended().isDone()
-                && !Thread.currentThread().isInterrupted()) {
+        while (System.nanoTime() - began < CONNECT_NANOS && !ended().isDone()) {
             Voters voters = components.replica.member().voters();
             if (voters == null || components.reconnector.areOpen(voters.others())) {
                 return;
             }
             components.reconnector.checkConnections(voters.others());
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CONNECT_PAUSE_MILLIS));
+            pauseStart(CONNECT_PAUSE_MILLIS);
         }
+    }
+
+    private static void pauseStart(long millis) {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new StartException("interrupted while the store was starting");
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     /** Waits briefly for the read barrier. If it takes longer, it stays pending for the next call. */

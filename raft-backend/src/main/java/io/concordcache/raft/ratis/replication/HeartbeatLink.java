@@ -53,7 +53,7 @@ final class HeartbeatLink {
      */
     private volatile long unansweredSince;
 
-    /** Whether an attempt to connect has ended since the main connection was opened. */
+    /** Whether an attempt to connect has ended since the main connection was opened, or this one timed out. */
     private volatile boolean attempted;
 
     private volatile @Nullable Link link;
@@ -111,6 +111,7 @@ final class HeartbeatLink {
         if (since != 0) {
             if (System.nanoTime() - since
                     > Math.max(REPLY_TIMEOUT_NANOS, ElectionTimeout.toleratedPauseNanos(appender.getServer()))) {
+                attempted = false;
                 to.abort();
             }
             return;
