@@ -30,6 +30,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,8 +45,18 @@ class ShardedBackupIT {
             .toList();
     private static final Map<String, Long> ALL = Map.of("orders", 3_000L, "plain", 3_000L);
 
+    /** Shared by the tests that leave its entries and shards as they are. */
+    @AutoClose
+    private static ShardedCluster unchanged;
+
     @TempDir
     Path directory;
+
+    @BeforeAll
+    static void startCluster() throws IOException {
+        unchanged = ShardedCluster.start();
+        fill(unchanged.connect());
+    }
 
     private static long create(CacheStore store, String name, boolean partitioned) {
         CacheDefinition definition = new CacheDefinition(
@@ -121,16 +133,13 @@ class ShardedBackupIT {
     @Test
     void anEmbeddedNodeRestoresAPartitionedCacheAsAnOrdinaryOne() throws IOException {
         Path file = directory.resolve("backup");
-        try (ShardedCluster cluster = ShardedCluster.start()) {
-            RoutingStore store = cluster.connect();
-            fill(store);
+        RoutingStore store = unchanged.connect();
             var unused = Backup.take(store, file, bytes -> {});
 
-            assertThatThrownBy(() -> Backup.replace(cluster.group("home").store("home1"), file, entries -> {}))
+            assertThatThrownBy(() -> Backup.replace(unchanged.group("home").store("home1"), file, entries -> {}))
                     .hasMessageContaining("the cache 'orders' is partitioned");
             assertThat(store.size(store.cache("orders").id())).isEqualTo(KEYS.size());
             assertThat(store.cache("orders").definition().isPartitioned()).isTrue();
-        }
         try (MemberStore embedded = MemberStore.start(MemberSettings.memory())) {
             assertThat(Backup.restore(embedded, file, entries -> {}).entries()).isEqualTo(6_000);
             CacheInfo orders = embedded.cache("orders");
@@ -145,15 +154,12 @@ class ShardedBackupIT {
 
     @Test
     void aStoreWithoutRoutingRefusesToBackUpPartitionedCaches() throws IOException {
-        try (ShardedCluster cluster = ShardedCluster.start()) {
-            RoutingStore store = cluster.connect();
-            fill(store);
-            for (CacheStore direct : List.of(store.home(), cluster.group("home").store("home1"))) {
+        RoutingStore store = unchanged.connect();
+            for (CacheStore direct : List.of(store.home(), unchanged.group("home").store("home1"))) {
                 assertThatThrownBy(() -> Backup.take(direct, directory.resolve("backup"), bytes -> {}))
                         .isInstanceOf(BackupException.class)
                         .hasMessageContaining("the cache 'orders' is partitioned");
                 assertThat(directory).isEmptyDirectory();
             }
-        }
     }
 }

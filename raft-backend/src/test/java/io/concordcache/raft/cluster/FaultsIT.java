@@ -49,7 +49,7 @@ class FaultsIT extends FaultsFixture {
             String other = cluster.others(old).get(0);
             AtomicInteger last = new AtomicInteger();
             cluster.put(other, "x" + cut, "0");
-            assertThat(cluster.get(old, "x" + cut)).isEqualTo("0");
+            assertThat(cluster.node(old).ask("get x" + cut + " LINEARIZABLE")).isEqualTo("0");
             network.cut(old);
             AtomicBoolean stop = new AtomicBoolean();
             String key = "x" + cut;
@@ -257,7 +257,7 @@ class FaultsIT extends FaultsFixture {
         String leader = cluster.leader();
         String behind = cluster.others(leader).get(0);
         network.cut(behind);
-        assertThat(cluster.retry(leader, "fill 2 1500000")).isEqualTo("ok");
+        assertThat(cluster.node(leader).ask("fill 2 1500000")).isEqualTo("ok");
         narrow(leader, "5mbit");
         network.heal(behind);
         await().atMost(PATIENCE)
@@ -287,9 +287,8 @@ class FaultsIT extends FaultsFixture {
         String lags = cluster.others(cluster.leader()).get(0);
         String goesOn = cluster.others(lags).get(0);
         cluster.node(lags).kill();
-        for (int round = 0; round < 100; round++) { // several log segments
-            assertThat(cluster.retry(goesOn, "fill 50 " + (5000 + round))).isEqualTo("ok");
-        }
+        // Several log segments. Each write has its own timeout, so the harness' limit for one call does not apply.
+        assertThat(cluster.node(goesOn).begin("fill 5000 5000").get()).isEqualTo("ok");
         assertThat(cluster.startAndWait("member", lags, members)).isEqualTo("up");
         awaitEqualReplicas(ids);
         assertThat(cluster.logOf(lags).contains("snapshot of the leader")).isTrue();
@@ -314,7 +313,7 @@ class FaultsIT extends FaultsFixture {
             Member again = member(full);
             assertThat(cluster.node(other).ask("add " + again)).isEqualTo("ok");
             cluster.put(full, "joined", "1"); // a member is added before it serves
-            assertThat(cluster.retry(other, "transfer " + full)).isEqualTo("ok");
+            assertThat(cluster.node(other).ask("transfer " + full)).isEqualTo("ok");
             Path ballast = disk.resolve("ballast");
             fill(ballast);
             await().atMost(PATIENCE.multipliedBy(2))

@@ -134,10 +134,10 @@ class RatisInternalsTest {
     @Test
     void aLongElectionTimeoutDoesNotMakeFollowersOfANewLeaderSeemSilent() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
-            MemberStore next = cluster.follower();
+            String leader = cluster.leader();
+            String nextId = leader.equals("m1") ? "m2" : "m1";
+            MemberStore next = cluster.store(nextId);
             RaftServer.Division division = server(next, RatisMember.groupId(MemberSettings.DEFAULT_CLUSTER_NAME));
-            String nextId = RaftPeers.memberId(division.getId());
-            String leader = next.admin().status().leader();
             String stopped = cluster.members().stream()
                     .map(Member::id)
                     .filter(id -> !id.equals(leader) && !id.equals(nextId))
@@ -153,7 +153,6 @@ class RatisInternalsTest {
                 return next.stateMachine().followers().isLeader();
             });
 
-            assumeThat(leader).as("the leader before the transfer").isNotEqualTo(nextId);
             assertThat(next.stateMachine().followers().silentMillis(stopped))
                     .isLessThanOrEqualTo(
                             900 + Duration.ofNanos(System.nanoTime() - began).toMillis());
