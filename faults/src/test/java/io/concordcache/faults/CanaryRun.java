@@ -84,6 +84,10 @@ final class CanaryRun {
             Runtime.getRuntime().removeShutdownHook(cleanUp);
         }
         checkHistory();
+        if (counts.total().answered() == 0) {
+            out.println("  no operation completed");
+            failed = true;
+        }
         List<JournalChecker.Finding> findings = checker.findings();
         findings.forEach(each -> out.println("  " + each.kind() + " " + each.group() + ": "
                 + each.what().lines().findFirst().orElse("")));

@@ -128,7 +128,7 @@ final class RollingUpgradeRun {
         }
         RunReport.Operations total = counts.total();
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - base);
-        if (total.answered() < seconds * LEAST_OPERATIONS_PER_SECOND) {
+        if (total.answered() < seconds * LEAST_OPERATIONS_PER_SECOND || judge.judgedGroups() == 0) {
             wrong("too few operations completed");
         }
         System.out.printf(
@@ -355,7 +355,7 @@ final class RollingUpgradeRun {
 
     private void load(String id) {
         long pause = TimeUnit.SECONDS.toNanos(1) * WORKERS * nodes.all().size() / rate;
-        nodes.ask(id, "load " + WORKERS + " " + pause);
+        await(id + " starts its load", () -> said(id, "load " + WORKERS + " " + pause).equals("ok") ? "" : null);
     }
 
     /** Lets the load go on for a while; all processes must answer. */

@@ -84,6 +84,24 @@ class RunAllScriptTest {
     }
 
     @Test
+    void theInventoryIsRepeatedWhenAnotherStepHasRun() throws Exception {
+        Files.writeString(root.resolve("tests/steps"), "a - false\ninventory - echo inventory >>ran"); // no final newline
+
+        start().exitsWith(1);
+        start("--resume").exitsWith(1);
+
+        assertThat(ran()).containsExactly("inventory", "inventory");
+    }
+
+    @Test
+    void aStepThatWouldRunNothingIsRefused() throws Exception {
+        steps("a -");
+        assertThat(start().exitsWith(2)).contains("'a' in tests/steps");
+        steps("b - false", "b - true");
+        assertThat(start().exitsWith(2)).contains("'b' in tests/steps");
+    }
+
+    @Test
     void aMissingPrerequisiteIsNamedAndFailsTheRun() throws Exception {
         steps("a chromium true");
         Files.writeString(root.resolve("tests/prerequisites"), "#!/bin/sh\necho \"Missing: $1\" >&2; exit 1\n");
