@@ -355,7 +355,9 @@ final class RollingUpgradeRun {
 
     private void load(String id) {
         long pause = TimeUnit.SECONDS.toNanos(1) * WORKERS * nodes.all().size() / rate;
-        await(id + " starts its load", () -> said(id, "load " + WORKERS + " " + pause).equals("ok") ? "" : null);
+        await(
+                id + " starts its load",
+                () -> said(id, "load " + WORKERS + " " + pause).equals("ok") ? "" : null);
     }
 
     /** Lets the load go on for a while; all processes must answer. */

@@ -134,12 +134,12 @@ class ShardedBackupIT {
     void anEmbeddedNodeRestoresAPartitionedCacheAsAnOrdinaryOne() throws IOException {
         Path file = directory.resolve("backup");
         RoutingStore store = unchanged.connect();
-            var unused = Backup.take(store, file, bytes -> {});
+        var unused = Backup.take(store, file, bytes -> {});
 
-            assertThatThrownBy(() -> Backup.replace(unchanged.group("home").store("home1"), file, entries -> {}))
-                    .hasMessageContaining("the cache 'orders' is partitioned");
-            assertThat(store.size(store.cache("orders").id())).isEqualTo(KEYS.size());
-            assertThat(store.cache("orders").definition().isPartitioned()).isTrue();
+        assertThatThrownBy(() -> Backup.replace(unchanged.group("home").store("home1"), file, entries -> {}))
+                .hasMessageContaining("the cache 'orders' is partitioned");
+        assertThat(store.size(store.cache("orders").id())).isEqualTo(KEYS.size());
+        assertThat(store.cache("orders").definition().isPartitioned()).isTrue();
         try (MemberStore embedded = MemberStore.start(MemberSettings.memory())) {
             assertThat(Backup.restore(embedded, file, entries -> {}).entries()).isEqualTo(6_000);
             CacheInfo orders = embedded.cache("orders");
@@ -155,11 +155,11 @@ class ShardedBackupIT {
     @Test
     void aStoreWithoutRoutingRefusesToBackUpPartitionedCaches() throws IOException {
         RoutingStore store = unchanged.connect();
-            for (CacheStore direct : List.of(store.home(), unchanged.group("home").store("home1"))) {
-                assertThatThrownBy(() -> Backup.take(direct, directory.resolve("backup"), bytes -> {}))
-                        .isInstanceOf(BackupException.class)
-                        .hasMessageContaining("the cache 'orders' is partitioned");
-                assertThat(directory).isEmptyDirectory();
-            }
+        for (CacheStore direct : List.of(store.home(), unchanged.group("home").store("home1"))) {
+            assertThatThrownBy(() -> Backup.take(direct, directory.resolve("backup"), bytes -> {}))
+                    .isInstanceOf(BackupException.class)
+                    .hasMessageContaining("the cache 'orders' is partitioned");
+            assertThat(directory).isEmptyDirectory();
+        }
     }
 }

@@ -79,6 +79,8 @@ final class WriteLoad {
         stopped = true;
         thread.join(timeout.toMillis());
         assertThat(thread.isAlive()).isFalse();
-        assertThat(cluster.node(reader).ask("get " + key + " LINEARIZABLE")).asInt().isGreaterThanOrEqualTo(acknowledged);
+        assertThat(cluster.node(reader).ask("get " + key + " LINEARIZABLE"))
+                .asInt()
+                .isGreaterThanOrEqualTo(acknowledged);
     }
 }

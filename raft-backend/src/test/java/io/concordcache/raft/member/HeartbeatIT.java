@@ -69,7 +69,8 @@ class HeartbeatIT {
             cluster.stop(leader);
             TextCache.put(survivor, cache, "k", "v");
 
-            assertThat(TextCache.get(survivor, cache, "k", ReadLevel.LINEARIZABLE)).isEqualTo("v");
+            assertThat(TextCache.get(survivor, cache, "k", ReadLevel.LINEARIZABLE))
+                    .isEqualTo("v");
         }
     }
 }

@@ -85,7 +85,8 @@ class RunAllScriptTest {
 
     @Test
     void theInventoryIsRepeatedWhenAnotherStepHasRun() throws Exception {
-        Files.writeString(root.resolve("tests/steps"), "a - false\ninventory - echo inventory >>ran"); // no final newline
+        Files.writeString(
+                root.resolve("tests/steps"), "a - false\ninventory - echo inventory >>ran"); // no final newline
 
         start().exitsWith(1);
         start("--resume").exitsWith(1);

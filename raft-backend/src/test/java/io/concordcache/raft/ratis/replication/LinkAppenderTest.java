@@ -96,7 +96,13 @@ class LinkAppenderTest {
                         "getRaftLog", none -> log));
         LeaderState state = only(LeaderState.class, Map.of("newAppendEntriesRequestProto", this::request));
         appender = new LinkAppender(
-                division, state, follower, timer, new FollowerConnector(timer, LinkCompression.OFF, null), () -> urgency, () -> ClusterId.NONE);
+                division,
+                state,
+                follower,
+                timer,
+                new FollowerConnector(timer, LinkCompression.OFF, null),
+                () -> urgency,
+                () -> ClusterId.NONE);
     }
 
     @SuppressWarnings("unchecked")
