@@ -54,7 +54,7 @@ record Timings(Histogram nanos, double perSecond) {
     }
 
     static void printHead(PrintStream out) {
-        out.printf("%n%-34s %12s %10s %10s %10s%n", "", "per second", "p50", "p99", "p99.9");
+        out.printf("%n%-34s %12s %10s %15s %15s%n", "", "per second", "p50", "p99", "p99.9");
     }
 
     /** Prints one row that combines the concurrent measurements of several instances. */
@@ -62,12 +62,19 @@ record Timings(Histogram nanos, double perSecond) {
         Histogram nanos = new Histogram(3);
         all.forEach(each -> nanos.add(each.nanos));
         out.printf(
-                "%-34s %,12.0f %10s %10s %10s%n",
+                "%-34s %,12.0f %10s %15s %15s%n",
                 what,
                 all.stream().mapToDouble(Timings::perSecond).sum(),
                 time(nanos.getValueAtPercentile(50)),
-                time(nanos.getValueAtPercentile(99)),
-                time(nanos.getValueAtPercentile(99.9)));
+                tail(nanos, 99),
+                tail(nanos, 99.9));
+    }
+
+    /** Returns the percentile, or the maximum if fewer than five samples lie above it. */
+    private static String tail(Histogram nanos, double percentile) {
+        return nanos.getTotalCount() * (100 - percentile) / 100 < 5
+                ? time(nanos.getMaxValue()) + " (max)"
+                : time(nanos.getValueAtPercentile(percentile));
     }
 
     private static String time(long nanos) {

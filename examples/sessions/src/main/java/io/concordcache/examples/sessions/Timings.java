@@ -35,18 +35,25 @@ record Timings(List<Long> sorted, double perSecond) {
         return sorted.get((int) (part * (sorted.size() - 1))) / 1e3;
     }
 
+    /** Returns the percentile, or the maximum if fewer than five samples lie above it. */
+    private String tail(double part) {
+        return sorted.size() * (1 - part) < 5
+                ? String.format(Locale.ROOT, "%.1f (max)", micros(1))
+                : String.format(Locale.ROOT, "%.1f", micros(part));
+    }
+
     static String head() {
-        return String.format(Locale.ROOT, "%-52s %10s %9s %9s %9s", "", "per second", "p50 µs", "p99 µs", "p99.9 µs");
+        return String.format(Locale.ROOT, "%-52s %10s %9s %14s %14s", "", "per second", "p50 µs", "p99 µs", "p99.9 µs");
     }
 
     String line(String what) {
         return String.format(
                 Locale.ROOT,
-                "%-52s %10.0f %9.1f %9.1f %9.1f",
+                "%-52s %10.0f %9.1f %14s %14s",
                 what,
                 perSecond,
                 micros(0.5),
-                micros(0.99),
-                micros(0.999));
+                tail(0.99),
+                tail(0.999));
     }
 }
