@@ -17,14 +17,21 @@ final class TestReports {
         Set<TestId> executed = new HashSet<>();
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.filter(TestReports::isReport).toList()) {
-                for (Element test : XmlFiles.children(XmlFiles.root(file), "testcase")) {
+                Element suite = XmlFiles.root(file);
+                for (Element test : XmlFiles.children(suite, "testcase")) {
                     if (XmlFiles.children(test, "skipped").isEmpty()) {
-                        executed.add(new TestId(name(test, "classname"), name(test, "name")));
+                        executed.add(new TestId(type(suite, test), name(test, "name")));
                     }
                 }
             }
         }
         return executed;
+    }
+
+    /** ArchUnit's rules are reported under the simple name of their class. */
+    private static String type(Element suite, Element test) {
+        String type = name(test, "classname");
+        return name(suite, "name").endsWith("." + type) ? name(suite, "name") : type;
     }
 
     private static boolean isReport(Path file) {

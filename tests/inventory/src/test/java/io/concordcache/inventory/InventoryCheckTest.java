@@ -73,6 +73,13 @@ class InventoryCheckTest {
     }
 
     @Test
+    void aSimpleClassNameInAReportMeansItsSuite() throws IOException {
+        report("core.ArchitectureTest", "<testcase classname='ArchitectureTest' name='RULE'/>");
+
+        assertThat(TestReports.executed(root)).containsExactly(new TestId("core.ArchitectureTest", "RULE"));
+    }
+
+    @Test
     void eachSubclassMustRunTheContract() throws IOException {
         compile("core", """
                 abstract class Contract { @Test void a() {} @Nested class Inner { @Test void b() {} } }
