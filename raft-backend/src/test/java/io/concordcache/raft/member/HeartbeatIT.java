@@ -5,19 +5,42 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.tls.TestCa;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members that are busy replicating do not start an election. */
+/** Slow transfers and slow handshakes neither cause elections nor stop writes. */
 @Timeout(120)
 @Tag("slow")
 class HeartbeatIT {
     private static final TestCa AUTHORITY = new TestCa("authority");
+
+    private final List<SlowProxy> proxies = new ArrayList<>();
+
+    private LocalCluster startBehindProxies(boolean hasTls) throws IOException {
+        List<Member> ports = LocalCluster.freeMembers("m1", "m2", "m3", "l1", "l2", "l3");
+        for (int i = 0; i < 3; i++) {
+            proxies.add(SlowProxy.forMember(ports, i));
+        }
+        return LocalCluster.start(
+                ports.subList(0, 3),
+                settings -> SlowProxy.behindProxy(
+                        hasTls ? LocalCluster.withTls(settings, AUTHORITY, security -> security) : settings, ports));
+    }
+
+    @AfterEach
+    void closeProxies() throws IOException {
+        for (SlowProxy proxy : proxies) {
+            proxy.close();
+        }
+    }
 
     /**
      * The entry takes two seconds to reach a follower, as with a slow network. With TLS it must wait for the handshake
@@ -26,20 +49,11 @@ class HeartbeatIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anEntryThatOutlastsTheElectionTimeoutCausesNoElection(boolean hasTls) throws Exception {
-        List<Member> ports = LocalCluster.freeMembers("m1", "m2", "m3", "l1", "l2", "l3");
-        List<Member> members = ports.subList(0, 3);
-        try (SlowProxy one = SlowProxy.forMember(ports, 0);
-                SlowProxy two = SlowProxy.forMember(ports, 1);
-                SlowProxy three = SlowProxy.forMember(ports, 2);
-                LocalCluster cluster = LocalCluster.start(
-                        members,
-                        settings -> SlowProxy.behindProxy(
-                                hasTls ? LocalCluster.withTls(settings, AUTHORITY, security -> security) : settings,
-                                ports))) {
+        System.gc(); // a later collection of earlier tests' garbage would pause all three members at once
+        try (LocalCluster cluster = startBehindProxies(hasTls)) {
             long cache = TextCache.create(cluster.store("m1"));
             MemberStore leader = cluster.store(cluster.leader());
             long term = leader.admin().status().term();
-            List<SlowProxy> proxies = List.of(one, two, three);
             proxies.forEach(proxy -> proxy.delayNextHandshake(Duration.ofMillis(500)));
 
             TextCache.put(leader, cache, "k", "x".repeat(3_000_000));
@@ -52,19 +66,25 @@ class HeartbeatIT {
     }
 
     @Test
+    void aFollowerForwardsALargeWriteAlthoughSmallCallsTimeOutBehindIt() throws Exception {
+        try (LocalCluster cluster = startBehindProxies(false)) {
+            long cache = TextCache.create(cluster.store("m1"));
+            MemberStore follower = cluster.follower();
+
+            TextCache.put(follower, cache, "k", "x".repeat(3_000_000));
+
+            assertThat(TextCache.get(follower, cache, "k", ReadLevel.LINEARIZABLE))
+                    .hasSize(3_000_000);
+        }
+    }
+
+    @Test
     void handshakesThatOutlastTheElectionTimeoutDoNotPreventAFailover() throws Exception {
-        List<Member> ports = LocalCluster.freeMembers("m1", "m2", "m3", "l1", "l2", "l3");
-        try (SlowProxy one = SlowProxy.forMember(ports, 0);
-                SlowProxy two = SlowProxy.forMember(ports, 1);
-                SlowProxy three = SlowProxy.forMember(ports, 2);
-                LocalCluster cluster = LocalCluster.start(
-                        ports.subList(0, 3),
-                        settings -> SlowProxy.behindProxy(
-                                LocalCluster.withTls(settings, AUTHORITY, security -> security), ports))) {
+        try (LocalCluster cluster = startBehindProxies(true)) {
             long cache = TextCache.create(cluster.store("m1"));
             String leader = cluster.leader();
             MemberStore survivor = cluster.store(leader.equals("m1") ? "m2" : "m1");
-            List.of(one, two, three).forEach(proxy -> proxy.delayEachHandshake(Duration.ofMillis(1_400)));
+            proxies.forEach(proxy -> proxy.delayEachHandshake(Duration.ofMillis(1_400)));
 
             cluster.stop(leader);
             TextCache.put(survivor, cache, "k", "v");

@@ -63,16 +63,22 @@ final class SmallHeapMember {
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String command = in.readLine(); command != null; command = in.readLine()) {
             switch (command) {
-                case "read" ->
-                    System.out.println("read "
-                            + (char) Objects.requireNonNull(idle.get(TextCache.bytes("k0"), ReadLevel.LINEARIZABLE))
-                                    .value()
-                                    .unwrap()[0]);
+                case "read" -> System.out.println("read " + firstLetter(idle));
                 case "iterate" -> iterate(open);
                 default -> restart(store);
             }
         }
         System.exit(0);
+    }
+
+    /** After a slow snapshot transfer the circuit breaker is open until its next probe. */
+    private static char firstLetter(EntryReader reader) {
+        return (char) Awaitility.await()
+                .forever() // the test limits its wait for this process
+                .ignoreException(StoreUnavailableException.class)
+                .until(() -> reader.get(TextCache.bytes("k0"), ReadLevel.LINEARIZABLE), entry -> true)
+                .value()
+                .unwrap()[0];
     }
 
     private static Bytes key() {

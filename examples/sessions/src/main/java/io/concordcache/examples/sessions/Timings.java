@@ -48,12 +48,6 @@ record Timings(List<Long> sorted, double perSecond) {
 
     String line(String what) {
         return String.format(
-                Locale.ROOT,
-                "%-52s %10.0f %9.1f %14s %14s",
-                what,
-                perSecond,
-                micros(0.5),
-                tail(0.99),
-                tail(0.999));
+                Locale.ROOT, "%-52s %10.0f %9.1f %14s %14s", what, perSecond, micros(0.5), tail(0.99), tail(0.999));
     }
 }

@@ -107,12 +107,11 @@ final class MemberConnection {
             return call;
         }
         calls.put(call.id, call);
-        long began = System.nanoTime();
         Duration most = timeout.plusNanos(transferTimeout.nanos(bytes));
         Future<?> end = context.timer.schedule(() -> timedOut(call, most), most.toNanos(), TimeUnit.NANOSECONDS);
         var unused = call.whenComplete((response, failure) -> {
             if (failure == null) {
-                transferTimeout.onResponse(bytes, System.nanoTime() - began);
+                transferTimeout.onResponse(bytes, System.nanoTime() - call.beganNanos);
             }
             end.cancel(false);
             calls.remove(call.id);
@@ -157,8 +156,19 @@ final class MemberConnection {
         boolean late = call.completeExceptionally(
                 new IllegalStateException("no response from " + member + " within " + timeout.toMillis() + " ms"));
         Link silent = call.via.get();
-        if (late && silent != null) {
-            transferTimeout.onTimeout(call.encoded.remaining());
+        if (!late || silent == null) {
+            return;
+        }
+        // The call may have queued behind a larger request. Aborting would restart that transfer again and again.
+        Call largest = call;
+        for (Call other : calls.values()) {
+            if (other.via.get() == silent && other.encoded.remaining() > largest.encoded.remaining()) {
+                largest = other;
+            }
+        }
+        int bytes = largest.encoded.remaining();
+        if (largest == call || System.nanoTime() - largest.beganNanos >= transferTimeout.networkNanos(bytes)) {
+            transferTimeout.onTimeout(bytes);
             silent.abort(); // if the member is alive, the next call reconnects
         }
     }
@@ -311,6 +321,7 @@ final class MemberConnection {
 
     private static final class Call extends CompletableFuture<Response> {
         private final long id;
+        private final long beganNanos = System.nanoTime();
         private final Request request;
         private final ByteBuffer encoded;
         /** The trace context, or null. */
