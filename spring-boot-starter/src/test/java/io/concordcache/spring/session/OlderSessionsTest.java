@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.core.context.SecurityContext;
@@ -103,11 +104,10 @@ class OlderSessionsTest {
         store.execute(new Command.DestroyCache(
                 store.cache(SessionSettings.DEFAULT_CACHE).id()));
         restore("/older/sessions-e16e0ba6.backup");
-        SessionSettings office = SessionSettings.of(
-                new MockEnvironment()
-                        .withProperty(SessionSettings.NAMESPACE, "shop")
-                        .withProperty("spring.application.name", "office"),
-                null);
+        MockEnvironment environment = new MockEnvironment();
+        TestPropertyValues.of(SessionSettings.NAMESPACE + "=shop", "spring.application.name=office")
+                .applyTo(environment);
+        SessionSettings office = SessionSettings.of(environment, null);
         AttributeCodec codec = new AttributeCodec(FilterMode.DEFAULT, List.of(), loader);
         try (ConcordSessionRepository shared =
                         new ConcordSessionRepository(() -> store, codec, office, loader, event -> {});
