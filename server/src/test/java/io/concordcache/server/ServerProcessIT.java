@@ -46,6 +46,7 @@ class ServerProcessIT {
     private final Map<String, Process> servers = new TreeMap<>();
 
     private String launcher = CONCORD;
+    private String searchPath = System.getenv("PATH");
     private String javaOptions = "-Xmx200m " + String.join(" ", Jvm.tuning());
 
     private Process start(List<String> arguments) throws IOException {
@@ -54,6 +55,7 @@ class ServerProcessIT {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("CONCORD_JAVA_OPTS", javaOptions);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("PATH", searchPath);
         return builder.start();
     }
 
@@ -220,18 +222,16 @@ class ServerProcessIT {
     @Tag("slow")
     @Covers("Startup time")
     void serversStartFromACdsArchive() throws Exception {
+        Path folder = installCopy().resolve("cache");
         javaOptions = "-Xmx200m"; // other options turn the archive off
-        Path folder = Path.of(CONCORD).resolveSibling("../cache").normalize();
-        for (int i = 0; i < 2; i++) { // the second start builds it, unless another test has
+        // At the lowest priority, the build of the archive would starve while another module is tested.
+        Path nice = Files.writeString(temporary.resolve("nice"), "#!/bin/sh\nshift 2\nexec \"$@\"\n");
+        assertThat(nice.toFile().setExecutable(true)).isTrue();
+        searchPath = temporary + ":" + searchPath;
+        for (int i = 0; i < 2; i++) { // the second start builds it
             assertThat(run("--version").err()).isEmpty();
         }
-        // The archive is built at the lowest priority, so frequent polls would starve it.
-        await().atMost(Duration.ofSeconds(150))
-                .pollInterval(Duration.ofSeconds(3))
-                .until(() -> {
-                    run("--version");
-                    return hasArchive(folder);
-                });
+        await().atMost(Duration.ofSeconds(150)).until(() -> hasArchive(folder));
         startServer("a", "a=127.0.0.1:" + freePorts(1).get(0));
         Process server = servers.get("a");
         assertThat(server.inputReader().readLine()).startsWith("serving");
