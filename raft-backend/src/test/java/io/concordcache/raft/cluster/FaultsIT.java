@@ -165,6 +165,8 @@ class FaultsIT extends FaultsFixture {
         String sleeper = cluster.leader();
         String writer = cluster.others(sleeper).get(0);
         WriteLoad load = startLoad(writer);
+        // A process creates the cache in its first call, and that write must not stand in for the read below.
+        assertThat(cluster.get(sleeper, load.key())).asInt().isPositive();
         cluster.node(sleeper).signal("STOP");
         var asked = cluster.node(sleeper).begin("get " + load.key() + " LINEARIZABLE");
         load.awaitMore();

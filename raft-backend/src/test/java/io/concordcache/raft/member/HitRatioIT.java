@@ -139,16 +139,15 @@ class HitRatioIT {
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void aTraceHasCaffeinesHitRatio() throws Exception {
         String file = System.getProperty("concord.trace");
-        int[] requests = file == null
-                ? ZipfWorkload.zipf(20_000, 40_000)
-                : trace(Path.of(file), Integer.getInteger("concord.trace.requests", 5_000_000));
+        int[] requests =
+                file == null ? REQUESTS : trace(Path.of(file), Integer.getInteger("concord.trace.requests", 5_000_000));
         List<String> wrong = new ArrayList<>();
         try (LocalCluster cluster = LocalCluster.start(3);
                 ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()));
                 MemberStore alone = MemberStore.start(MemberSettings.memory())) {
             List<MemberStore> all = List.of(cluster.store("m1"), cluster.store("m2"), cluster.store("m3"));
-            for (String bound :
-                    System.getProperty("concord.trace.bounds", "500,1000,5000").split(",")) {
+            for (String bound : System.getProperty("concord.trace.bounds", file == null ? "" + BOUND : "500,1000,5000")
+                    .split(",")) {
                 int entries = Integer.parseInt(bound);
                 double caffeine = ZipfWorkload.caffeine(requests, entries);
                 double one = inTurn(requests, entries, List.of(alone));
