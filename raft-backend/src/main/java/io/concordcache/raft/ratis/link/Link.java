@@ -380,6 +380,13 @@ public final class Link implements Closeable {
         return true;
     }
 
+    /** Discards the frame with this id, unless its transmission has begun. */
+    void dequeue(long id) {
+        synchronized (waiting) {
+            waiting.removeIf(frame -> frame.id == id);
+        }
+    }
+
     private void drain() throws IOException {
         while (hasWaiting() && writing.tryLock()) {
             try {

@@ -153,9 +153,12 @@ final class MemberConnection {
     }
 
     private void timedOut(Call call, Duration timeout) {
+        Link silent = call.via.get();
+        if (silent != null) {
+            silent.dequeue(call.id); // callers bound the bytes in flight by their incomplete calls
+        }
         boolean late = call.completeExceptionally(
                 new IllegalStateException("no response from " + member + " within " + timeout.toMillis() + " ms"));
-        Link silent = call.via.get();
         if (!late || silent == null) {
             return;
         }

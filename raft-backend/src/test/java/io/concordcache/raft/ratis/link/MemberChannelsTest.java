@@ -10,11 +10,13 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -79,11 +81,30 @@ class MemberChannelsTest {
                 .hasMessageContaining("accepts only TLS");
     }
 
+    /** Its sender has stopped counting it as in flight, so the queue would grow with each retry. */
+    @Test
+    void aCallThatTimesOutInTheQueueIsNotSent() throws Exception {
+        List<Bytes> keys = Collections.nCopies(24, Bytes.wrap(new byte[1 << 20]));
+        var unusedLarge = channels.call(member, new Request.Read(1, keys, ReadLevel.LINEARIZABLE, 0), TIMEOUT);
+        try (Socket socket = listener.accept()) {
+            DataInputStream frames = new DataInputStream(socket.getInputStream());
+            frames.skipNBytes(Handshake.MAGIC.length);
+            int largeBytes = frames.readInt();
+
+            CompletableFuture<Response> second = channels.call(member, new Request.Probe(null), Duration.ofMillis(200));
+            assertThatThrownBy(second::join).hasMessageContaining("no response");
+            var unusedThird = channels.call(member, new Request.Probe(null), TIMEOUT);
+
+            frames.skipNBytes(largeBytes + Integer.BYTES + 1L);
+            assertThat(frames.readLong()).as("the id of the next frame").isEqualTo(3);
+        }
+    }
+
     /** It would close the connection for all other calls. */
     @Test
     void anOversizedRequestIsNotSent() {
         Bytes key = Bytes.wrap(new byte[1 << 20]);
-        Request tooLarge = new Request.Read(1, java.util.Collections.nCopies(65, key), ReadLevel.LINEARIZABLE, 0);
+        Request tooLarge = new Request.Read(1, Collections.nCopies(65, key), ReadLevel.LINEARIZABLE, 0);
         assertThatThrownBy(() -> channels.call(member, tooLarge, TIMEOUT))
                 .isInstanceOf(RequestRejectedException.class)
                 .hasMessageContaining("fewer keys");
