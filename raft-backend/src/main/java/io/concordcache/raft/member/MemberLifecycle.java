@@ -204,11 +204,7 @@ final class MemberLifecycle {
                 return true;
             }
             components.replicaSupervisor.superviseStart();
-            StoreException why = components.replica.unreadable();
-            if (why != null && !components.replica.hasDiverged()) {
-                throw new StartException(
-                        "the store in " + components.directory.path() + " cannot serve: " + why.getMessage(), why);
-            }
+            requireReadable();
             hasSeenLeader |= components.statusReporter.leader() != null;
             if (components.monitor != null && components.monitor.wasQueued()) {
                 deadline.deferred();
@@ -228,6 +224,10 @@ final class MemberLifecycle {
             if (ended().isDone()) {
                 return false;
             }
+            if (components.closed.get()) {
+                throw new StartException("the store was closed while it was starting");
+            }
+            requireReadable();
         }
         try {
             new IncarnationFiles(components.directory.path(), components.settings.clusterName()).deleteRetired();
@@ -250,6 +250,14 @@ final class MemberLifecycle {
             }
             components.reconnector.checkConnections(voters.others());
             pauseStart(CONNECT_PAUSE_MILLIS);
+        }
+    }
+
+    private void requireReadable() {
+        StoreException why = components.replica.unreadable();
+        if (why != null && !components.replica.hasDiverged()) {
+            throw new StartException(
+                    "the store in " + components.directory.path() + " cannot serve: " + why.getMessage(), why);
         }
     }
 

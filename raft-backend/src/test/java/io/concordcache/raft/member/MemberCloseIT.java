@@ -54,7 +54,7 @@ class MemberCloseIT {
         }
     }
 
-    private static StoreRegistrations registrations() {
+    static StoreRegistrations registrations() {
         return new StoreRegistrations(
                 CircuitBreaker.disabled(), MemoryBudget.unshared(), new FatalErrors(), CacheDefinition::named);
     }
