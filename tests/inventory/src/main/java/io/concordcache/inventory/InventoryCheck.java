@@ -32,7 +32,8 @@ public final class InventoryCheck {
             System.err.printf(
                     "These tests are in the tier '%s', but '%s' has not run them:%n", tier.label(), tier.command());
             result.missing().forEach(test -> System.err.println("  " + test));
-            System.err.println("Check their class names, tags and conditions: see \"Test tiers\" in CONTRIBUTING.md.");
+            System.err.println(
+                    "Check their class names, tags and conditions: see \"The inventory\" in CONTRIBUTING.md.");
             System.exit(1);
         }
         System.out.printf("All %d tests of the tier '%s' have run.%n", result.tests(), tier.label());
