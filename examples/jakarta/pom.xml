@@ -150,6 +150,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
+            <h2.bindAddress>127.0.0.1</h2.bindAddress>
             <wildfly.home>${wildfly.home}</wildfly.home>
             <liberty.home>${liberty.home}</liberty.home>
             <liberty.libraries>${liberty.libraries}</liberty.libraries>

@@ -12,7 +12,7 @@
   </library>
   <dataSource id="DefaultDataSource">
     <jdbcDriver libraryRef="h2"/>
-    <properties URL="jdbc:h2:mem:example;DB_CLOSE_DELAY=-1" user="sa" password=""/>
+    <properties URL="${jdbc.url}" user="sa" password="sa"/>
   </dataSource>
   <library id="hibernate">
     <fileset dir="${libraries}/hibernate" includes="*.jar"/>

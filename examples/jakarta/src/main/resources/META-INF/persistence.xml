@@ -8,6 +8,8 @@
       <property name="hibernate.cache.region.factory_class" value="concord"/>
       <property name="hibernate.cache.concord.uri" value="concord:local"/>
       <property name="hibernate.cache.region_prefix" value="example"/>
+      <!-- Otherwise WildFly replaces the region factory with Infinispan -->
+      <property name="wildfly.jpa.regionfactory" value="false"/>
       <property name="hibernate.cache.infinispan.shared" value="false"/>
       <!-- Hibernate 6.6 looks up a class on every class load, which recurses endlessly in Open Liberty -->
       <property name="hibernate.enhancer.enableDirtyTracking" value="false"/>

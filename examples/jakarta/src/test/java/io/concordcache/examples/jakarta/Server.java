@@ -24,9 +24,11 @@ final class Server implements AutoCloseable {
     private final HttpClient http = HttpClient.newHttpClient();
     private final Process process;
     private final String address;
+    private final int healthPort;
 
-    /** Starts a server that listens on this loopback port, and waits for the application. */
-    Server(int port, Path log, ProcessBuilder command) throws IOException {
+    /** Starts a server that listens on these loopback ports, and waits for the application. */
+    Server(int port, int healthPort, Path log, ProcessBuilder command) throws IOException {
+        this.healthPort = healthPort;
         address = "http://127.0.0.1:" + port + "/";
         process = command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
         try {
@@ -58,9 +60,9 @@ final class Server implements AutoCloseable {
         successful(call("DELETE", path, ""));
     }
 
-    /** Sends a request to the server's management address. */
-    String get(int port, String path) throws Exception {
-        return successful(send(URI.create("http://127.0.0.1:" + port + "/" + path), "GET", ""));
+    /** Returns the MicroProfile Health readiness response. */
+    String readiness() throws Exception {
+        return successful(send(URI.create("http://127.0.0.1:" + healthPort + "/health/ready"), "GET", ""));
     }
 
     private static String successful(HttpResponse<String> answer) {

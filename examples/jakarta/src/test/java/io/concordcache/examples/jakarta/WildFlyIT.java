@@ -1,30 +1,27 @@
 package io.concordcache.examples.jakarta;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 
 /** Runs the application in WildFly, with the server's own Hibernate. */
 class WildFlyIT extends ServerContract {
-    private static Server server;
-    private static int management;
+    private static final String PROFILE = "standalone-microprofile.xml";
 
-    @BeforeAll
-    static void start() throws IOException {
+    @Override
+    Server start(Path directory, Path war, String jdbcUrl) throws IOException {
         Path home = Path.of(System.getProperty("wildfly.home"));
+        configure(home.resolve("standalone/configuration"), directory.resolve("configuration"), jdbcUrl);
         Files.copy(
-                Path.of("target", "example.war"),
-                home.resolve("standalone/deployments/example.war"),
-                StandardCopyOption.REPLACE_EXISTING);
+                war, Files.createDirectories(directory.resolve("deployments")).resolve("example.war"));
         int port = Server.freePort();
-        management = Server.freePort();
+        int management = Server.freePort();
         ProcessBuilder command = new ProcessBuilder(
                 home.resolve("bin/standalone.sh").toString(),
                 "-c",
-                "standalone-microprofile.xml",
+                PROFILE,
+                "-Djboss.server.base.dir=" + directory,
                 "-Djboss.bind.address=127.0.0.1",
                 "-Djboss.bind.address.management=127.0.0.1",
                 "-Djboss.http.port=" + port,
@@ -33,23 +30,20 @@ class WildFlyIT extends ServerContract {
                 "-Djboss.management.https.port=" + Server.freePort());
         command.environment().put("LAUNCH_JBOSS_IN_BACKGROUND", "true");
         command.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        server = new Server(port, Path.of("target", "wildfly.log"), command);
+        return new Server(port, management, Path.of("target", "wildfly-" + directory.getFileName() + ".log"), command);
     }
 
-    @AfterAll
-    static void end() {
-        if (server != null) {
-            server.close();
+    private static void configure(Path defaults, Path configuration, String jdbcUrl) throws IOException {
+        Files.createDirectories(configuration);
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(defaults, "*.properties")) {
+            for (Path file : files) {
+                Files.copy(file, configuration.resolve(file.getFileName()));
+            }
         }
-    }
-
-    @Override
-    Server server() {
-        return server;
-    }
-
-    @Override
-    String ready() throws Exception {
-        return server.get(management, "health/ready");
+        String profile = Files.readString(defaults.resolve(PROFILE))
+                .replaceFirst("jdbc:h2:mem:[^<]*", jdbcUrl)
+                // These subsystems would export to a collector that the test does not run.
+                .replaceAll("<subsystem xmlns=\"urn:wildfly:(microprofile-|open)telemetry:[^>]*/>", "");
+        Files.writeString(configuration.resolve(PROFILE), profile);
     }
 }
