@@ -1,6 +1,8 @@
 package io.concordcache.spring;
 
 import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreHolder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -11,13 +13,21 @@ import java.nio.file.Path;
 final class Server implements AutoCloseable {
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
     private final String address;
+    private final CacheStore store;
 
     Server(Path directory) throws IOException {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = "127.0.0.1:" + free.getLocalPort();
         }
-        var unused = provider.getCacheManager(
-                URI.create("concord:local?members=" + address + "&durability=disk&directory=" + directory), null);
+        store = provider.getCacheManager(
+                        URI.create("concord:local?members=" + address + "&durability=disk&directory=" + directory),
+                        null)
+                .unwrap(StoreHolder.class)
+                .store();
+    }
+
+    CacheStore store() {
+        return store;
     }
 
     String address() {
