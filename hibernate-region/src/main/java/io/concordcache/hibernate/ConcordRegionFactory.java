@@ -5,20 +5,28 @@ import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.database.DatabaseProbe;
+import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.QueryResultsRegionImpl;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
+import io.concordcache.hibernate.statement.ServiceDecorators;
+import io.concordcache.hibernate.statement.StatementInvalidator;
 import io.concordcache.hibernate.store.JdbcOutbox;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.SharedTransaction;
 import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.log.Log;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.hibernate.StatelessSession;
+import org.hibernate.SessionFactory;
+import org.hibernate.SessionFactoryObserver;
+import org.hibernate.boot.Metadata;
 import org.hibernate.boot.spi.SessionFactoryOptions;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.cfg.spi.DomainDataRegionBuildingContext;
@@ -31,8 +39,10 @@ import org.hibernate.cache.spi.TimestampsRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
-import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
+import org.hibernate.service.spi.ServiceRegistryAwareService;
+import org.hibernate.service.spi.ServiceRegistryImplementor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Hibernate's second-level cache ({@link RegionFactory}) on the replicated store. Enable it with
@@ -42,15 +52,19 @@ import org.jspecify.annotations.Nullable;
  * <p>On every node, a read from the cache returns the state that was committed in the database at some moment during
  * that read, provided that all writes to the database go through Hibernate.
  */
-public final class ConcordRegionFactory implements RegionFactory {
+public final class ConcordRegionFactory implements RegionFactory, ServiceRegistryAwareService {
+    private static final Logger LOG = Log.of(ConcordRegionFactory.class);
     private static final long serialVersionUID = 1;
 
     private final transient RegionContext context = new Context();
     private transient volatile @Nullable Started started;
     private transient volatile @Nullable SessionFactoryImplementor sessionFactory;
-    private final transient List<BaseRegion> unopened = new ArrayList<>();
+    private final transient List<BaseRegion> regions = new ArrayList<>();
     private transient boolean isReady;
-    private transient volatile @Nullable Runnable beforeStateless;
+    private transient volatile @Nullable LazyMapping mapping;
+    private final transient StatementInvalidator invalidator =
+            new StatementInvalidator(context, this::clearAfterSchemaReset);
+    private transient boolean wasSchemaReset;
 
     /** The state between {@link #start} and {@link #stop}. */
     private record Started(
@@ -94,13 +108,50 @@ public final class ConcordRegionFactory implements RegionFactory {
         }
 
         @Override
-        public MappingMetamodelImplementor model() {
-            return sessionFactory().getMappingMetamodel();
+        public SessionFactoryImplementor sessionFactory() {
+            return ConcordRegionFactory.this.sessionFactory();
+        }
+
+        @Override
+        public CacheMapping mapping() {
+            return requireIntegration().get().mapping();
+        }
+
+        @Override
+        public DatabaseProbe database() {
+            return requireIntegration().get().database();
         }
     }
 
     /** Called by Hibernate. */
     public ConcordRegionFactory() {}
+
+    /** Called by Hibernate before {@link #start}. Makes the registry's services report their writes to the cache. */
+    @Override
+    public void injectServices(ServiceRegistryImplementor registry) {
+        ServiceDecorators.install(registry, invalidator);
+    }
+
+    void integrate(Metadata metadata, SessionFactoryImplementor factory) {
+        sessionFactory = factory;
+        mapping = new LazyMapping(metadata, factory, settings());
+        injectServices(factory.getServiceRegistry());
+        if (!ServiceDecorators.isDecorated(factory.getJdbcServices())) {
+            LOG.warn(
+                    "Bulk and native statements do not invalidate the cached data that depends on their tables, because the region factory was added to the service registry directly."
+                            + " Pass it as hibernate.cache.region.factory_class instead");
+        }
+    }
+
+    private LazyMapping requireIntegration() {
+        LazyMapping known = mapping;
+        if (known == null) {
+            throw new CacheException(
+                    "the second-level cache would serve stale data, because io.concordcache.hibernate.ConcordIntegrator did not run."
+                            + " In an uber-jar, merge the files in META-INF/services (Maven Shade: ServicesResourceTransformer); and do not wrap the region factory in another");
+        }
+        return known;
+    }
 
     /**
      * Opens the store in the background while Hibernate continues to start. The session factory is ready once the store
@@ -155,40 +206,48 @@ public final class ConcordRegionFactory implements RegionFactory {
      * @throws CacheException if the store or a region cannot be opened, or the outbox table is required but missing
      */
     void completeStartup(SessionFactoryImplementor factory) {
+        settings().checkTables(context.mapping().graph().tables());
+        context.mapping().warnings().forEach(LOG::warn);
+        context.database().start();
         StoreConnection store = store();
-        synchronized (unopened) {
-            unopened.forEach(BaseRegion::open);
-            unopened.clear();
+        synchronized (regions) {
+            regions.forEach(BaseRegion::open);
             isReady = true;
+            if (wasSchemaReset) {
+                clearAfterSchemaReset();
+            } else {
+                createQuerySpaces();
+            }
         }
         if (settings().onUnavailable() == LockFailurePolicy.OUTBOX && store.outbox() == null) {
             store.setOutbox(JdbcOutbox.start(factory, OutboxRow.class, store, settings()));
         }
     }
 
-    /** Sets a task to run once, before the first stateless session is created. */
-    void beforeStatelessSessions(Runnable task) {
-        beforeStateless = task;
+    /** Query regions that this node has not opened need no clear: their results are older than the new query spaces. */
+    private void clearAfterSchemaReset() {
+        synchronized (regions) {
+            wasSchemaReset = true;
+            if (isReady && started != null) {
+                store().clear(new LinkedHashSet<>(regions));
+                createQuerySpaces();
+            }
+        }
     }
 
-    private void runBeforeStateless() {
-        synchronized (unopened) {
-            Runnable task = beforeStateless;
-            if (task != null) {
-                task.run();
-                beforeStateless = null;
-            }
+    private void createQuerySpaces() {
+        if (sessionFactory().getCache().getTimestampsCache().getRegion() instanceof TimestampsRegionImpl timestamps) {
+            timestamps.createSpaces();
         }
     }
 
     /** Opens the region now or at the end of startup. Hibernate creates some query regions lazily, on first use. */
     private <R extends BaseRegion> R register(R region) {
-        synchronized (unopened) {
+        synchronized (regions) {
             if (isReady) {
                 region.open();
-            } else {
-                unopened.add(region);
             }
+            regions.add(region);
         }
         return region;
     }
@@ -196,7 +255,7 @@ public final class ConcordRegionFactory implements RegionFactory {
     private SessionFactoryImplementor sessionFactory() {
         SessionFactoryImplementor known = sessionFactory;
         if (known == null) {
-            throw new IllegalStateException("no cache region has been built yet");
+            throw new IllegalStateException("the session factory has not run its integrators yet");
         }
         return known;
     }
@@ -246,9 +305,6 @@ public final class ConcordRegionFactory implements RegionFactory {
 
     @Override
     public CacheTransactionSynchronization createTransactionContext(SharedSessionContractImplementor session) {
-        if (beforeStateless != null && session instanceof StatelessSession) {
-            runBeforeStateless();
-        }
         return new TransactionSync(session, store(), started().jtaTransactions);
     }
 
@@ -267,19 +323,24 @@ public final class ConcordRegionFactory implements RegionFactory {
     @Override
     public DomainDataRegion buildDomainDataRegion(
             DomainDataRegionConfig regionConfig, DomainDataRegionBuildingContext buildingContext) {
-        sessionFactory = buildingContext.getSessionFactory();
+        var unused = requireIntegration();
         return register(new DomainDataRegionImpl(context, regionConfig));
     }
 
     @Override
     public QueryResultsRegion buildQueryResultsRegion(String regionName, SessionFactoryImplementor factory) {
-        sessionFactory = factory;
         return register(new QueryResultsRegionImpl(context, regionName));
     }
 
     @Override
     public TimestampsRegion buildTimestampsRegion(String regionName, SessionFactoryImplementor factory) {
-        sessionFactory = factory;
+        factory.addObserver(
+                new SessionFactoryObserver() { // integrators run after this call
+                    @Override
+                    public void sessionFactoryCreated(SessionFactory created) {
+                        var unused = requireIntegration();
+                    }
+                });
         return register(new TimestampsRegionImpl(context, regionName));
     }
 
@@ -288,6 +349,11 @@ public final class ConcordRegionFactory implements RegionFactory {
     public void stop() {
         Started ending = started;
         started = null;
+        synchronized (regions) {
+            regions.clear();
+            isReady = false;
+            wasSchemaReset = false;
+        }
         if (ending != null) {
             // Wait for a pending open, so that the directory and the port are free on return.
             var unused = ending.store

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.stream.Stream;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
 import org.hibernate.boot.registry.selector.spi.StrategySelector;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps an application's existing second-level cache in use when Concord is added to its class path. Hibernate picks a
  * region factory automatically, and {@code hibernate-jcache} a JCache provider, only if there is exactly one. This
- * class therefore configures the one that would be picked without Concord. Loaded by {@code ServiceLoader}.
+ * class therefore restores the choice that would be made without Concord. Loaded by {@code ServiceLoader}.
  */
 public final class RegionFactorySelector implements ServiceContributor {
     private static final String FACTORY = "hibernate.cache.region.factory_class";
@@ -37,14 +38,26 @@ public final class RegionFactorySelector implements ServiceContributor {
     public RegionFactorySelector() {}
 
     @Override
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
     public void contribute(StandardServiceRegistryBuilder builder) {
         Map<String, Object> settings = builder.getSettings();
         ServiceRegistry services = builder.getBootstrapServiceRegistry();
         Object factory = settings.get(FACTORY);
+        StrategySelector strategies = services.requireService(StrategySelector.class);
+        // Another builder on the same bootstrap registry may have unregistered the names.
+        new ConcordStrategies()
+                .getStrategyRegistrations()
+                .forEach(each -> each.getSelectorNames()
+                        .forEach(name -> strategies.registerStrategyImplementor(
+                                RegionFactory.class, name, ConcordRegionFactory.class)));
         if (factory == null) {
             factory = select(settings, services);
-            if (factory != null) {
+            if (ConcordRegionFactory.class.getName().equals(factory)
+                    || (NO_CACHE.equals(factory) && requestsCache(settings))) {
                 builder.applySetting(FACTORY, factory);
+            } else if (factory != null) {
+                // Naming the other factory would override the choice of a custom RegionFactoryInitiator.
+                strategies.unRegisterStrategyImplementor(RegionFactory.class, ConcordRegionFactory.class);
             }
         }
         if (factory != null && isJCache(factory.toString()) && !namesJCacheProvider(settings)) {
@@ -53,6 +66,12 @@ public final class RegionFactorySelector implements ServiceContributor {
                 builder.applySetting(JCACHE_PROVIDER, providers.get(0));
             }
         }
+    }
+
+    /** Hibernate then refuses to start without a factory. */
+    private static boolean requestsCache(Map<String, Object> settings) {
+        return Stream.of("hibernate.cache.use_second_level_cache", "hibernate.cache.use_query_cache")
+                .anyMatch(key -> Boolean.parseBoolean(String.valueOf(settings.get(key))));
     }
 
     /** Returns the class name of the factory, or null to leave the choice to Hibernate. */

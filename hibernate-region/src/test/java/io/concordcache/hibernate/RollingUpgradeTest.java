@@ -20,14 +20,19 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.hibernate.SessionFactory;
 import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.BootstrapServiceRegistryBuilder;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests two application versions side by side that map a class of the same name differently. */
 class RollingUpgradeTest {
@@ -120,8 +125,12 @@ class RollingUpgradeTest {
     }
 
     private Application start(String attributes, Map<String, String> more) throws Exception {
+        return startFrom(source(attributes), more);
+    }
+
+    private Application startFrom(String source, Map<String, String> more) throws Exception {
         Path home = Files.createTempDirectory(directory, "application");
-        Path file = Files.writeString(home.resolve("Product.java"), source(attributes));
+        Path file = Files.writeString(home.resolve("Product.java"), source);
         int failed = ToolProvider.getSystemJavaCompiler()
                 .run(null, null, null, "-proc:none", "-d", home.toString(), file.toString());
         assertThat(failed).isZero();
@@ -201,6 +210,120 @@ class RollingUpgradeTest {
     @Test
     void versionsWithoutNamespacesAreIsolatedByTheirMapping() throws Exception {
         assertEachSeesTheOthersCommits(start(BEFORE, Map.of()), start(AFTER, Map.of()));
+    }
+
+    private static final Map<String, String> UNCACHED = Map.of(
+            "hibernate.cache.use_second_level_cache",
+            "false",
+            "hibernate.cache.use_query_cache",
+            "false",
+            "hibernate.hbm2ddl.auto",
+            "none");
+    private static final Map<String, String> INVALIDATE_ONLY =
+            Map.of("hibernate.cache.concord.invalidate-only", "true");
+
+    /** Returns the class with an attribute {@code extra}, which it prints. */
+    private static String withExtra(String declaration) {
+        return source(BEFORE + declaration).replace("return name;", "return name + extra;");
+    }
+
+    private static String converted(String converter, int offset) {
+        return withExtra("""
+                @jakarta.persistence.Convert(converter = NAME.class) Integer extra = 1;
+                public static class NAME implements jakarta.persistence.AttributeConverter<Integer, Integer> {
+                    public Integer convertToDatabaseColumn(Integer value) { return value + OFFSET; }
+                    public Integer convertToEntityAttribute(Integer column) { return column - OFFSET; }
+                }
+                """.replace("NAME", converter).replace("OFFSET", String.valueOf(offset)));
+    }
+
+    static Stream<Arguments> changedMappings() {
+        String number = withExtra("Integer extra = 1;");
+        String list =
+                "@jakarta.persistence.ElementCollection @org.hibernate.annotations.Cache(usage = org.hibernate.annotations.CacheConcurrencyStrategy.READ_WRITE)"
+                        + " java.util.List<Integer> extra = java.util.List.of(1, 2);";
+        return Stream.of(
+                Arguments.of("Integer to Long", number, withExtra("Long extra;"), ""),
+                Arguments.of(
+                        "String to enum",
+                        withExtra("String extra = \"A\";"),
+                        withExtra(
+                                "enum E { A } @jakarta.persistence.Enumerated(jakarta.persistence.EnumType.STRING) E extra;"),
+                        ""),
+                Arguments.of(
+                        "column name",
+                        number,
+                        withExtra("@jakarta.persistence.Column(name = \"other\") Integer extra;"),
+                        ""),
+                Arguments.of(
+                        "formula",
+                        number,
+                        withExtra("@org.hibernate.annotations.Formula(\"extra + 1\") Integer extra;"),
+                        ""),
+                Arguments.of(
+                        "restriction",
+                        number,
+                        number.replace(
+                                "public class",
+                                "@org.hibernate.annotations.SQLRestriction(\"extra > 1\") public class"),
+                        ""),
+                Arguments.of(
+                        "collection restriction",
+                        withExtra(list),
+                        withExtra("@org.hibernate.annotations.SQLRestriction(\"extra > 1\") " + list),
+                        ""),
+                Arguments.of(
+                        "enum order",
+                        withExtra("enum E { A, B } E extra = E.A;"),
+                        withExtra("enum E { B, A } E extra;"),
+                        ""),
+                Arguments.of("converter class", converted("One", 1), converted("Two", 2), ""),
+                Arguments.of("converter code", converted("One", 1), converted("One", 2), "2"));
+    }
+
+    private static List<String> answers(Application application) {
+        String all = application.factory.fromSession(session -> session.createQuery("from Product", Object.class)
+                .setCacheable(true)
+                .list()
+                .toString());
+        return List.of(application.name(1), application.ofCode("code 1"), all);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("changedMappings")
+    @Tag("slow")
+    void eachVersionAnswersAsWithoutACache(String change, String before, String after, String namespace)
+            throws Exception {
+        Application old = startFrom(before, Map.of());
+        old.persist(1, "one");
+        List<String> oldAnswers = answers(old);
+
+        Application next = startFrom(after, Map.of("hibernate.cache.concord.namespace", namespace));
+
+        assertThat(answers(next)).as(change).isEqualTo(answers(startFrom(after, UNCACHED)));
+        assertThat(answers(old)).isEqualTo(oldAnswers);
+    }
+
+    /** The first step of enabling the cache for an entity, and the last of disabling it. */
+    @Test
+    void anInvalidateOnlyNodeSeesTheCommitsOfAVersionThatDoesNotCache() throws Exception {
+        assertBothReadTheDatabase(start(BEFORE, UNCACHED), start(BEFORE, INVALIDATE_ONLY));
+    }
+
+    @Test
+    void versionsWithDifferentKeysRunInInvalidateOnlyMode() throws Exception {
+        assertBothReadTheDatabase(
+                start(BEFORE, INVALIDATE_ONLY),
+                startFrom(source(BEFORE).replace("(usage", "(region = \"other\", usage"), INVALIDATE_ONLY));
+    }
+
+    private static void assertBothReadTheDatabase(Application one, Application other) {
+        one.persist(1, "first");
+        assertThat(answers(other)).isEqualTo(answers(one));
+        one.rename(1, "second");
+        assertThat(answers(other)).containsExactly("second", "second", "[second]");
+        other.rename(1, "third");
+        assertThat(answers(one)).containsExactly("third", "third", "[third]");
     }
 
     /** Both versions share the cached state of an unchanged class. */

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.hibernate.SessionFactory;
+import org.hibernate.StatelessSession;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,6 +30,34 @@ class StartWithoutServersTest {
 
     private static void rename(SessionFactory factory, String name) {
         factory.inTransaction(session -> session.find(Item.class, 1L).name = name);
+    }
+
+    @Test
+    void aCommitInvalidatesAlthoughARestartLostItsLock() throws IOException {
+        Databases database = new Databases();
+        List<Member> servers = LocalCluster.freeMembers("m1");
+        LocalCluster first = LocalCluster.start(servers);
+        try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", servers));
+                SessionFactory writer = database.open(Map.of("hibernate.cache.concord.store", client), Item.class);
+                StatelessSession session = writer.openStatelessSession()) {
+            try (first) {
+                writer.inTransaction(other -> other.persist(new Item(1, "old")));
+                session.beginTransaction();
+                session.update(new Item(1, "new"));
+            }
+            try (LocalCluster restarted = LocalCluster.start(servers);
+                    SessionFactory reader =
+                            database.open(Map.of("hibernate.cache.concord.store", restarted.store("m1")), Item.class)) {
+                await().atMost(PATIENCE).until(() -> Databases.selects(reader, () -> name(reader)) == 0);
+                await().atMost(PATIENCE)
+                        .ignoreExceptions()
+                        .until(() -> !client.caches().isEmpty());
+
+                session.getTransaction().commit();
+
+                assertThat(name(reader)).isEqualTo("new");
+            }
+        }
     }
 
     @Test

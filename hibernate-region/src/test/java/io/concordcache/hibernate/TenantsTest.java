@@ -189,6 +189,23 @@ class TenantsTest {
         assertThat(name(b, "x")).isEqualTo("new");
     }
 
+    @Test
+    void anEvictionAppliesToAllTenants() {
+        open(true, Item.class);
+        write(a, "y", session -> session.doWork(TenantsTest::createSchema));
+        write(a, "y", session -> session.persist(new Item(1, "old")));
+        write(
+                a,
+                "y",
+                session -> session.doWork(
+                        connection -> connection.createStatement().execute("update Item set name = 'new'")));
+        assertThat(name(b, "y")).isEqualTo("old");
+
+        a.getCache().evict(Item.class, 1L);
+
+        assertThat(name(b, "y")).isEqualTo("new");
+    }
+
     private static void createSchema(Connection connection) throws SQLException {
         try (var statement = connection.createStatement()) {
             statement.execute("create table Item (id bigint primary key, name varchar(255), color tinyint)");

@@ -66,9 +66,9 @@ class ValueCodecTest {
     }
 
     private static Object read(ValueCodec values, byte[] bytes) {
-        Object value = bytes.length < Integer.BYTES
+        Object value = bytes.length < Long.BYTES
                 ? null
-                : values.read("r", ByteBuffer.wrap(bytes).getInt(), Bytes.wrap(bytes));
+                : values.read("r", ByteBuffer.wrap(bytes).getLong(), Bytes.wrap(bytes));
         if (value == null) {
             throw new MarshalException("a miss");
         }
@@ -81,7 +81,7 @@ class ValueCodecTest {
         try (SessionFactory factory = open()) {
             ValueCodec values = filled(factory);
             List<byte[]> valid = stored().stream().map(Bytes::unwrap).toList();
-            int tag = 7;
+            long tag = 7;
             new Fuzz<>("values of Hibernate", valid, bytes -> read(values, bytes))
                     .refusing(MarshalException.class)
                     .allocating(500, 2_000_000)
@@ -97,7 +97,7 @@ class ValueCodecTest {
         try (SessionFactory factory = open()) {
             ValueCodec values = filled(factory);
             ByteBuffer nested = ByteBuffer.allocate(400_001);
-            nested.putInt(7).put((byte) 0);
+            nested.putLong(7).put((byte) 0);
             while (nested.remaining() >= 4) {
                 nested.put(new byte[] {2, (byte) 0xff, (byte) 0xff, 3}); // an array of 65,535
             }
@@ -120,7 +120,7 @@ class ValueCodecTest {
             List<Class<?>> found = new ArrayList<>();
             int misses = 0;
             for (Bytes whole : stored()) {
-                int tag = ByteBuffer.wrap(whole.unwrap()).getInt();
+                long tag = ByteBuffer.wrap(whole.unwrap()).getLong();
                 found.add(values.read("r", tag, whole).getClass());
                 for (int i = 0; i < CORRUPTIONS; i++) {
                     byte[] bytes = whole.unwrap().clone();

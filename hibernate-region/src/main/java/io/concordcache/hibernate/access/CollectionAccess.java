@@ -1,7 +1,7 @@
 package io.concordcache.hibernate.access;
 
-import io.concordcache.hibernate.codec.MappingSignatures;
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import java.io.Serializable;
 import org.hibernate.cache.spi.DomainDataRegion;
@@ -16,12 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Caches the element identifiers or values of collections. A change removes the collection's entry. */
 final class CollectionAccess extends DomainAccess implements CollectionDataAccess {
     <R extends BaseRegion & DomainDataRegion> CollectionAccess(R region, NavigableRole role, AccessType type) {
-        super(region, role, type);
-    }
-
-    @Override
-    String signature(MappingMetamodelImplementor model, String roleName) {
-        return MappingSignatures.ofCollection(model, roleName);
+        super(region, new Role(Role.Kind.COLLECTION, role.getFullPath()), type);
     }
 
     @Override

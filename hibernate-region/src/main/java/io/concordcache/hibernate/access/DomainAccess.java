@@ -1,19 +1,25 @@
 package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.region.ValueTag;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import jakarta.persistence.CacheStoreMode;
 import java.io.Serializable;
 import java.util.Arrays;
+import java.util.Set;
+import org.hibernate.StatelessSession;
+import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.DomainDataRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.CachedDomainDataAccess;
 import org.hibernate.cache.spi.access.SoftLock;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
-import org.hibernate.metamodel.model.domain.NavigableRole;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.jspecify.annotations.Nullable;
 
@@ -23,39 +29,27 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
     /** The same object as {@link #region}, with the type that Hibernate expects. */
     private final DomainDataRegion hibernateRegion;
 
-    private final NavigableRole role;
+    private final Role role;
     private final AccessType type;
-    private volatile @Nullable Integer tag;
+    private final ValueTag tag;
 
-    <R extends BaseRegion & DomainDataRegion> DomainAccess(R region, NavigableRole role, AccessType type) {
+    <R extends BaseRegion & DomainDataRegion> DomainAccess(R region, Role role, AccessType type) {
         this.region = region;
         this.hibernateRegion = region;
         this.role = role;
         this.type = type;
+        this.tag = new ValueTag(region.context(), mapping -> mapping.signature(role));
     }
-
-    /** Returns the signature of the role's cached state; see {@link io.concordcache.hibernate.codec.MappingSignatures}. */
-    abstract String signature(MappingMetamodelImplementor model, String roleName);
 
     /** Returns the role's query spaces, that is, its tables. */
     abstract Serializable[] querySpaces(MappingMetamodelImplementor model, String roleName);
 
-    /** Returns the tag of this role's values. Computed on first use, when all entities are known. */
-    private int tag() {
-        Integer known = tag;
-        if (known == null) {
-            known = context().values().tag(signature(context().model(), role.getFullPath()));
-            tag = known;
-        }
-        return known;
-    }
-
     private @Nullable Object value(Object key) {
-        return storesValues() ? region.value(bytes(key), tag()) : null;
+        return storesValues() ? region.value(bytes(key), tag.get()) : null;
     }
 
     private boolean storesValues() {
-        return !context().settings().invalidateOnly();
+        return tag.isAvailable();
     }
 
     /** Locks the regions that a bulk statement on the role also changes, but that Hibernate does not report. */
@@ -89,9 +83,14 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
     }
 
     @Override
-    public final @Nullable Object get(SharedSessionContractImplementor session, Object key) {
+    public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
         TransactionSync transaction = TransactionSync.of(session);
-        return transaction.isRootTenant() || transaction.isPending(region, bytes(key)) ? null : value(key);
+        return isBypassedBy(session, key) || transaction.isPending(region, bytes(key)) ? null : value(key);
+    }
+
+    /** Returns whether the session sees other rows than the sessions that share the entry. */
+    boolean isBypassedBy(SharedSessionContractImplementor session, Object key) {
+        return TransactionSync.of(session).isRootTenant();
     }
 
     @Override
@@ -116,7 +115,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
             @Nullable Object version,
             boolean minimalPutOverride) {
         TransactionSync transaction = TransactionSync.of(session);
-        if (!storesValues() || !region.isUsable() || transaction.isRootTenant()) {
+        if (!storesValues() || !region.isUsable() || isBypassedBy(session, key)) {
             return false;
         }
         // Hibernate 6.6 has no CacheMode.isRefreshEnabled.
@@ -126,18 +125,24 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
         // Hibernate 6.6 does not pass the minimal-puts setting when it loads entities.
         boolean isMinimal = minimalPutOverride
                 || session.getFactory().getSessionFactoryOptions().isMinimalPutsEnabled();
-        if (transaction.hasPending() || (isMinimal && region.containsLocally(bytes(key), tag()))) {
+        if (!mayCacheLoads(transaction) || (isMinimal && region.containsLocally(bytes(key), tag.get()))) {
             return false;
         }
-        Bytes state = context().values().write(region.getName(), tag(), value);
+        Bytes state = context().values().write(region.getName(), tag.get(), value);
         return state != null
                 && !(isMinimal && region.wasSent(bytes(key), state, transaction))
                 && region.offerLoad(bytes(key), state, transaction.getCachingTimestamp());
     }
 
+    /** A native query can return what no load would: a deleted or restricted row, another tenant's, or computed values. */
+    private boolean mayCacheLoads(TransactionSync transaction) {
+        return !transaction.hasPending()
+                && (!transaction.isReadingNatively() || context().mapping().hasCustomLoader(role));
+    }
+
     /** Replaces the entry, or evicts it if the loaded state cannot be stored or may be uncommitted. */
     private boolean refresh(TransactionSync transaction, Bytes key, Object value) {
-        Bytes state = transaction.hasPending() ? null : context().values().write(region.getName(), tag(), value);
+        Bytes state = mayCacheLoads(transaction) ? context().values().write(region.getName(), tag.get(), value) : null;
         if (state == null) {
             region.discard(key);
             return false;
@@ -151,13 +156,31 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
         return SoftLockPlaceholder.OF_TRANSACTION;
     }
 
+    /** Locks the key, or the region if other tenants may cache the same row under their keys. */
     public final void lock(SharedSessionContractImplementor session, Object key) {
         TransactionSync transaction = TransactionSync.of(session);
-        if (transaction.isRootTenant()) {
+        boolean isShared = (session.getTenantIdentifierValue() != null || hasTenants())
+                && !context().mapping().isPerTenant(role);
+        if ((isShared || transaction.isRootTenant()) && transaction.mayWrite()) {
             transaction.lockAll(region);
         } else {
             transaction.lock(region, bytes(key));
         }
+    }
+
+    /** Locks the key of a new row, which no tenant has cached. */
+    final void lockNew(SharedSessionContractImplementor session, Object key) {
+        TransactionSync transaction = TransactionSync.of(session);
+        if (cachesWrites() && !transaction.isRootTenant()) {
+            transaction.lock(region, bytes(key));
+        }
+    }
+
+    private boolean hasTenants() {
+        SessionFactoryImplementor factory = context().sessionFactory();
+        return factory.getSessionFactoryOptions().isMultiTenancyEnabled()
+                || factory.getCurrentTenantIdentifierResolver() != null
+                || factory.getDefinedFilterNames().contains(CacheMapping.TENANT_FILTER);
     }
 
     public final void lockAll(SharedSessionContractImplementor session) {
@@ -167,13 +190,17 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
     /** Records the value that the transaction wrote. Returns whether it will be cached, barring a concurrent write. */
     final boolean fill(SharedSessionContractImplementor session, Object key, @Nullable Object value) {
         Bytes bytes =
-                value == null || !cachesWrites() ? null : context().values().write(region.getName(), tag(), value);
-        return TransactionSync.of(session).fill(region, bytes(key), bytes);
+                value == null || !cachesWrites() ? null : context().values().write(region.getName(), tag.get(), value);
+        boolean isFilled = TransactionSync.of(session).fill(region, bytes(key), bytes);
+        if (isFilled && bytes != null) {
+            region.recordSent(bytes(key), bytes);
+        }
+        return isFilled;
     }
 
     /** Records the refreshed state of a row that the transaction inserted. */
     public final void recordRefresh(SharedSessionContractImplementor session, Object key, Object value) {
-        Bytes bytes = cachesWrites() ? context().values().write(region.getName(), tag(), value) : null;
+        Bytes bytes = cachesWrites() ? context().values().write(region.getName(), tag.get(), value) : null;
         if (bytes != null) {
             TransactionSync.of(session).recordRefresh(region, bytes(key), bytes);
         }
@@ -191,11 +218,12 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
 
     @Override
     public final void removeAll(SharedSessionContractImplementor session) {
+        TransactionSync.of(session).recordWrite();
         lockAll(session);
-        lockOwned(session, role.getFullPath());
+        lockOwned(session, role.name());
         if (!session.isEventSource()) {
             // A stateless session does not report the tables that a bulk statement changes.
-            String[] tables = Arrays.stream(querySpaces(session.getFactory().getMappingMetamodel(), role.getFullPath()))
+            String[] tables = Arrays.stream(querySpaces(session.getFactory().getMappingMetamodel(), role.name()))
                     .map(String::valueOf)
                     .toArray(String[]::new);
             session.getFactory().getCache().getTimestampsCache().preInvalidate(tables, session);
@@ -213,9 +241,30 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
         // released when the transaction completes
     }
 
+    /** Evicts the entry for all tenants. Hibernate evicts single natural ids only for a delete, which also locks them. */
     @Override
     public void evict(Object key) {
-        region.invalidate(bytes(key));
+        try {
+            if (role.kind() != Role.Kind.NATURAL_ID && hasTenants()) {
+                region.clear();
+            } else {
+                region.invalidate(bytes(key));
+            }
+        } catch (CacheException e) {
+            if (!isCalledByStatelessSession()) {
+                throw e;
+            }
+            context().store().clearLater(Set.of(region));
+        }
+    }
+
+    /** Its refresh must succeed in an outage, but makes the same call as {@code Cache.evict}, which must fail. */
+    private static boolean isCalledByStatelessSession() {
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames -> frames.map(StackWalker.StackFrame::getDeclaringClass)
+                        .dropWhile(DomainAccess.class::equals)
+                        .limit(1)
+                        .anyMatch(StatelessSession.class::isAssignableFrom));
     }
 
     @Override

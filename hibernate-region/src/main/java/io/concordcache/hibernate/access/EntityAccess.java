@@ -1,13 +1,22 @@
 package io.concordcache.hibernate.access;
 
-import io.concordcache.hibernate.codec.MappingSignatures;
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.database.DatabaseSchema;
+import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.mapping.WrittenStateCheck;
 import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.transaction.TransactionSync;
 import java.io.Serializable;
+import java.util.Objects;
+import java.util.function.Function;
 import org.hibernate.cache.spi.DomainDataRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.EntityDataAccess;
 import org.hibernate.cache.spi.access.SoftLock;
+import org.hibernate.cache.spi.entry.CacheEntry;
+import org.hibernate.cache.spi.entry.StructuredCacheEntry;
+import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.model.domain.NavigableRole;
@@ -18,12 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Caches the state of entities. */
 public final class EntityAccess extends DomainAccess implements EntityDataAccess {
     <R extends BaseRegion & DomainDataRegion> EntityAccess(R region, NavigableRole role, AccessType type) {
-        super(region, role, type);
-    }
-
-    @Override
-    String signature(MappingMetamodelImplementor model, String roleName) {
-        return MappingSignatures.ofEntity(model, roleName);
+        super(region, new Role(Role.Kind.ENTITY, role.getFullPath()), type);
     }
 
     @Override
@@ -60,16 +64,14 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     @Override
     public boolean insert(
             SharedSessionContractImplementor session, Object key, Object value, @Nullable Object version) {
-        if (cachesWrites()) {
-            lock(session, key);
-        }
+        lockNew(session, key);
         return false;
     }
 
     @Override
     public boolean afterInsert(
             SharedSessionContractImplementor session, Object key, Object value, @Nullable Object version) {
-        return cachesWrites() && fill(session, key, value);
+        return cachesWrites() && fill(session, key, ifExact(key, value, CacheMapping.EntityColumns::afterInsert));
     }
 
     @Override
@@ -80,6 +82,7 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
             @Nullable Object currentVersion,
             @Nullable Object previousVersion) {
         checkWritable();
+        TransactionSync.of(session).recordWrite();
         return false;
     }
 
@@ -92,7 +95,56 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
             @Nullable Object previousVersion,
             @Nullable SoftLock lock) {
         checkWritable();
-        return fill(session, key, value);
+        return fill(session, key, ifExact(key, value, CacheMapping.EntityColumns::afterUpdate));
+    }
+
+    /** Returns the written state, or null if the database may have stored something else. */
+    private @Nullable Object ifExact(
+            Object key, @Nullable Object value, Function<CacheMapping.EntityColumns, WrittenStateCheck> check) {
+        DatabaseSchema schema = context().database().schema();
+        if (value == null || schema == null) {
+            return null;
+        }
+        CacheEntry entry = entry(key, value);
+        return check.apply(context().mapping().entity(entry.getSubclass()))
+                        .isExact(entry.getDisassembledState(), schema.columns())
+                ? value
+                : null;
+    }
+
+    /** An entity of another subclass is a miss. Hibernate would discard it, and delete its collections at the next flush. */
+    @Override
+    public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
+        Object value = super.get(session, key);
+        EntityPersister wanted = persister(key);
+        return value == null
+                        || !wanted.isInherited()
+                        || wanted.isSubclassEntityName(entry(key, value).getSubclass())
+                ? value
+                : null;
+    }
+
+    /** Hibernate does not apply filters to cached entities, not even those that are declared for loads by key. */
+    @Override
+    boolean isBypassedBy(SharedSessionContractImplementor session, Object key) {
+        LoadQueryInfluencers influencers = session.getLoadQueryInfluencers();
+        return super.isBypassedBy(session, key)
+                || (influencers.hasEnabledFilters()
+                        && influencers.getEnabledFilterNames().stream()
+                                .anyMatch(name -> !name.equals(CacheMapping.TENANT_FILTER)
+                                        && influencers.getEnabledFilter(name).isAppliedToLoadByKey())
+                        && persister(key).isAffectedByEnabledFilters(influencers, true));
+    }
+
+    private static EntityPersister persister(Object key) {
+        return Objects.requireNonNull(((RegionKey) key).entity());
+    }
+
+    private CacheEntry entry(Object key, Object value) {
+        return value instanceof CacheEntry entry
+                ? entry
+                : (CacheEntry) new StructuredCacheEntry(persister(key))
+                        .destructure(value, context().sessionFactory());
     }
 
     private void checkWritable() {

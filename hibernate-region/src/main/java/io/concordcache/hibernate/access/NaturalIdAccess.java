@@ -1,8 +1,8 @@
 package io.concordcache.hibernate.access;
 
-import io.concordcache.hibernate.codec.MappingSignatures;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.config.LockFailurePolicy;
+import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.raft.log.Log;
 import java.io.Serializable;
@@ -23,12 +23,7 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
     private static final Logger LOG = Log.of(NaturalIdAccess.class);
 
     <R extends BaseRegion & DomainDataRegion> NaturalIdAccess(R region, NavigableRole role, AccessType type) {
-        super(region, role, type);
-    }
-
-    @Override
-    String signature(MappingMetamodelImplementor model, String roleName) {
-        return MappingSignatures.ofNaturalId(model, roleName);
+        super(region, new Role(Role.Kind.NATURAL_ID, role.getFullPath()), type);
     }
 
     @Override
@@ -49,9 +44,7 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
 
     @Override
     public boolean insert(SharedSessionContractImplementor session, Object key, Object value) {
-        if (cachesWrites()) {
-            lock(session, key);
-        }
+        lockNew(session, key);
         return false;
     }
 

@@ -36,7 +36,9 @@ public final class KeyCodec {
 
     public RegionKey ofEntity(
             Object id, EntityPersister persister, SessionFactoryImplementor factory, @Nullable String tenant) {
-        return ofIdentifier('E', persister.getRootEntityName(), id, persister.getIdentifierType(), factory, tenant);
+        RegionKey key =
+                ofIdentifier('E', persister.getRootEntityName(), id, persister.getIdentifierType(), factory, tenant);
+        return new RegionKey(key.bytes(), key.id(), persister);
     }
 
     @SuppressWarnings("removal") // Hibernate 6.6 has no alternative

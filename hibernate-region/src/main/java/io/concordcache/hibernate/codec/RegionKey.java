@@ -1,6 +1,8 @@
 package io.concordcache.hibernate.codec;
 
 import io.concordcache.raft.core.Bytes;
+import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cache key object given to Hibernate: the encoded key, and the identifier or natural id that it encodes. Keys are
@@ -10,13 +12,25 @@ public final class RegionKey {
     private final Bytes bytes;
     private final Object origin;
 
+    private final @Nullable EntityPersister entity;
+
     RegionKey(Bytes bytes, Object origin) {
+        this(bytes, origin, null);
+    }
+
+    RegionKey(Bytes bytes, Object origin, @Nullable EntityPersister entity) {
+        this.entity = entity;
         this.bytes = bytes;
         this.origin = origin;
     }
 
     public Bytes bytes() {
         return bytes;
+    }
+
+    /** Returns the entity type that Hibernate asks for, which may be a subclass; null for other data. */
+    public @Nullable EntityPersister entity() {
+        return entity;
     }
 
     public Object id() {

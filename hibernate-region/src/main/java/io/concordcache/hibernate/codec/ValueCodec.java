@@ -37,14 +37,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Encodes and decodes cached values. A value starts with a 4-byte tag, derived from the Hibernate version, the
- * application's namespace and the {@link MappingSignatures mapping signature}. The object follows, subject to the class filter;
+ * Encodes and decodes cached values. A value starts with an 8-byte tag: a checksum of the Hibernate version, the
+ * application's namespace and the mapping's signature, and one of the database's identity.
+ * The object follows, subject to the class filter;
  * entities and collections are encoded element by element. A value that has another tag or cannot be decoded is a miss.
  */
 public final class ValueCodec {
     private static final Logger LOG = Log.of(ValueCodec.class);
-    private static final int TAG_LENGTH = 4;
-    private static final int FORMAT = 2;
+    private static final int TAG_LENGTH = Long.BYTES;
+    private static final int FORMAT = 3;
     private static final int INITIAL_LENGTH = 256;
     private static final byte OTHER = 0;
     private static final byte ENTITY = 1;
@@ -87,11 +88,15 @@ public final class ValueCodec {
                 + (structured ? "|structured|" : "|");
     }
 
-    /** Returns the tag of values with the given mapping signature. */
-    public int tag(String shape) {
+    /** Returns the tag of values that were read from this database with this mapping. */
+    public long tag(String signature, String database) {
+        return (checksum(writer + signature) << Integer.SIZE) | checksum(database);
+    }
+
+    private static long checksum(String text) {
         CRC32 crc = new CRC32();
-        crc.update((writer + shape).getBytes(StandardCharsets.UTF_8));
-        return (int) crc.getValue();
+        crc.update(text.getBytes(StandardCharsets.UTF_8));
+        return crc.getValue();
     }
 
     /** Cached state is not compatible across minor versions of Hibernate. */
@@ -175,9 +180,9 @@ public final class ValueCodec {
     }
 
     /** Encodes a value, or returns null if it cannot be stored. Each distinct reason is logged once. */
-    public @Nullable Bytes write(String region, int tag, Object value) {
+    public @Nullable Bytes write(String region, long tag, Object value) {
         try {
-            EncodingWriter out = new EncodingWriter(INITIAL_LENGTH).writeInt(tag);
+            EncodingWriter out = new EncodingWriter(INITIAL_LENGTH).writeLong(tag);
             write(out, value);
             return Bytes.wrap(out.toBytes());
         } catch (MarshalException e) {
@@ -207,15 +212,26 @@ public final class ValueCodec {
     }
 
     /** Returns whether the bytes are a value with the given tag. */
-    public static boolean hasTag(Bytes bytes, int tag) {
+    public static boolean hasTag(Bytes bytes, long tag) {
         byte[] all = bytes.unwrap();
-        return all.length > TAG_LENGTH && new EncodingReader(all).readInt() == tag;
+        return all.length > TAG_LENGTH && new EncodingReader(all).readLong() == tag;
     }
 
     /** Decodes a value, or returns null if it has another tag or cannot be decoded. */
-    public @Nullable Object read(String region, int tag, Bytes bytes) {
+    public @Nullable Object read(String region, long tag, Bytes bytes) {
         EncodingReader all = new EncodingReader(bytes.unwrap());
-        if (all.remaining() <= TAG_LENGTH || all.readInt() != tag) {
+        if (all.remaining() <= TAG_LENGTH) {
+            return null;
+        }
+        long found = all.readLong();
+        if (found != tag) {
+            if (found >>> Integer.SIZE == tag >>> Integer.SIZE && isNewWarning(region)) {
+                LOG.warn(
+                        "Two databases compete for region {}, and replace each other's entries. Give their session factories different values of"
+                                + " hibernate.cache.region_prefix; if they are one database, give them the same {}database",
+                        region,
+                        RegionSettings.PREFIX);
+            }
             return null;
         }
         try {

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.config;
 
+import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.raft.config.CacheResolver.Source;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.Durations;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -43,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  * @param outboxPoll how often a node polls the outbox under {@link LockFailurePolicy#OUTBOX}. 50 ms to 1 m, default 1 s
  * @param namespace separates application versions that run side by side: values from another namespace are misses, but
  *     its writes still invalidate. Empty by default
+ * @param database names the database in place of the identity that it reports; values from another database are misses. Empty by default
+ * @param queryExcludedTables the normalized names of tables whose queries are never served from the cache, and whose changes therefore lock no query space
  * @param invalidateOnly true to invalidate on writes, but neither read nor store values. For the first phase of a
  *     rolling upgrade that enables caching for existing entities
  * @param transactional how to treat the access type {@code TRANSACTIONAL}, which a replicated cache cannot provide
@@ -60,6 +64,8 @@ public record RegionSettings(
         Duration lockTimeout,
         Duration outboxPoll,
         String namespace,
+        String database,
+        List<String> queryExcludedTables,
         boolean invalidateOnly,
         Transactional transactional,
         @Nullable FilterMode filter,
@@ -102,6 +108,8 @@ public record RegionSettings(
     private static final String LOCK_TIMEOUT = "lock-timeout";
     private static final String OUTBOX_POLL = "outbox-poll";
     private static final String NAMESPACE = "namespace";
+    private static final String DATABASE = "database";
+    private static final String QUERY_EXCLUDED_TABLES = "query-excluded-tables";
     private static final String INVALIDATE_ONLY = "invalidate-only";
     private static final String TRANSACTIONAL = "transactional";
     private static final String FILTER = "serialization-filter";
@@ -117,6 +125,8 @@ public record RegionSettings(
             LOCK_TIMEOUT,
             OUTBOX_POLL,
             NAMESPACE,
+            DATABASE,
+            QUERY_EXCLUDED_TABLES,
             INVALIDATE_ONLY,
             TRANSACTIONAL,
             FILTER,
@@ -163,6 +173,13 @@ public record RegionSettings(
                 parse(ours, LOCK_TIMEOUT, Duration.ofSeconds(60), between(SHORTEST_LOCK, LONGEST_LOCK), "1s to 1h"),
                 parse(ours, OUTBOX_POLL, Duration.ofSeconds(1), between(SHORTEST_POLL, LONGEST_POLL), "50ms to 1m"),
                 parse(ours, NAMESPACE, "", Function.identity(), "a word"),
+                parse(ours, DATABASE, "", String::strip, "a name"),
+                parse(
+                        ours,
+                        QUERY_EXCLUDED_TABLES,
+                        List.of(),
+                        text -> list(text).stream().map(SqlNames::normalize).toList(),
+                        "table names, separated by commas"),
                 parse(ours, INVALIDATE_ONLY, false, RegionSettings::parseBoolean, "true or false"),
                 parseEnum(ours, TRANSACTIONAL, Transactional.READ_WRITE),
                 ours.get(FILTER) == null ? null : parseEnum(ours, FILTER, FilterMode.DEFAULT),
@@ -175,6 +192,20 @@ public record RegionSettings(
                 ofRegions);
         ofRegions.keySet().forEach(key -> settings.check(key));
         return settings;
+    }
+
+    /**
+     * Checks the settings that name tables against the normalized names of the mapped tables.
+     *
+     * @throws CacheException if a table is unknown
+     */
+    public void checkTables(Set<String> mapped) {
+        for (String table : queryExcludedTables) {
+            if (!mapped.contains(table)) {
+                throw new CacheException(PREFIX + QUERY_EXCLUDED_TABLES + " names '" + table
+                        + "', which is not a mapped table; the tables are " + mapped);
+            }
+        }
     }
 
     private void check(String key) {

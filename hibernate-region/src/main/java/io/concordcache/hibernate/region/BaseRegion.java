@@ -328,10 +328,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
     }
 
     private boolean sendLoad(Bytes key, Bytes value, long began, Supplier<CompletableFuture<List<Outcome>>> ifRefused) {
-        SentLoadTracker sent = opened().sent;
-        if (sent != null) {
-            sent.add(key, value);
-        }
+        recordSent(key, value);
         boolean isSent = send(key, new Command.PutFromLoad(slot(key), began, value), () -> {
             forgetSentLoad(key);
             return ifRefused.get();
@@ -394,6 +391,14 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
         return true;
     }
 
+    /** Records that this node is storing a value; see {@link #wasSent}. */
+    public final void recordSent(Bytes key, Bytes value) {
+        OpenCache from = opened;
+        if (from != null && from.sent != null) {
+            from.sent.add(key, value);
+        }
+    }
+
     private void forgetSentLoad(Bytes key) {
         OpenCache from = opened;
         if (from != null && from.sent != null) {
@@ -402,7 +407,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
     }
 
     /** Waits for an in-flight put to complete, fail or time out. */
-    private static void await(CompletableFuture<?> sent) {
+    static void await(CompletableFuture<?> sent) {
         try {
             var unused = sent.get(PENDING_PUT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
@@ -416,7 +421,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
      * Returns whether a value is already cached, as far as this node knows without a network call. The region must be
      * open.
      */
-    public final boolean containsLocally(Bytes key, int tag) {
+    public final boolean containsLocally(Bytes key, long tag) {
         OpenCache from = opened();
         Entry entry = store().read(
                         this,
@@ -430,7 +435,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
      * Returns the decoded value, or null if it is absent or has another tag. Callers always pass the same tag for a
      * key.
      */
-    public final @Nullable Object value(Bytes key, int tag) {
+    public final @Nullable Object value(Bytes key, long tag) {
         if (!isUsable()) {
             return null;
         }
@@ -445,7 +450,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
         return value;
     }
 
-    private @Nullable Object readValue(Bytes key, int tag) {
+    private @Nullable Object readValue(Bytes key, long tag) {
         OpenCache from = opened();
         NearCacheMap<Bytes, NearEntry> near = from.near;
         NearEntry known = near == null ? null : near.get(key);

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
@@ -16,12 +17,11 @@ import org.jspecify.annotations.Nullable;
  * {@link TimestampsRegionImpl}.
  */
 public final class QueryResultsRegionImpl extends BaseRegion implements QueryResultsRegion {
-    /** One tag for all results: the statement in the key determines their structure. */
-    private final int tag;
+    private final ValueTag tag;
 
     public QueryResultsRegionImpl(RegionContext context, String name) {
         super(context, name, RegionSettings.Kind.QUERY);
-        tag = context.values().tag("query");
+        tag = new ValueTag(context, CacheMapping::querySignature);
     }
 
     private Bytes key(Object key, SharedSessionContractImplementor session) {
@@ -30,7 +30,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
 
     @Override
     public @Nullable Object getFromCache(Object key, SharedSessionContractImplementor session) {
-        return context().settings().invalidateOnly() ? null : value(key(key, session), tag);
+        return tag.isAvailable() ? value(key(key, session), tag.get()) : null;
     }
 
     /**
@@ -39,12 +39,10 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
      */
     @Override
     public void putIntoCache(Object key, Object value, SharedSessionContractImplementor session) {
-        if (context().settings().invalidateOnly()
-                || !isUsable()
-                || TransactionSync.of(session).hasPending()) {
+        if (!tag.isAvailable() || !isUsable() || TransactionSync.of(session).hasPending()) {
             return;
         }
-        Bytes bytes = context().values().write(getName(), tag, value);
+        Bytes bytes = context().values().write(getName(), tag.get(), value);
         if (bytes != null) {
             Bytes name = key(key, session);
             offer(name, new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, Expiry.BY_RULE)));

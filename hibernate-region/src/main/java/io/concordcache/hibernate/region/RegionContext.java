@@ -3,12 +3,14 @@ package io.concordcache.hibernate.region;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.database.DatabaseProbe;
+import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.store.StoreConnection;
 import org.hibernate.cache.spi.RegionFactory;
-import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 
 /**
- * The services that a region factory provides to its regions. All but {@link #regionFactory} and {@link #model} throw an {@link
+ * The services that a region factory provides to its regions. All but {@link #regionFactory} and {@link #sessionFactory} throw an {@link
  * IllegalStateException} once the factory has stopped.
  */
 public interface RegionContext {
@@ -26,5 +28,9 @@ public interface RegionContext {
 
     ValueCodec values();
 
-    MappingMetamodelImplementor model();
+    SessionFactoryImplementor sessionFactory();
+
+    CacheMapping mapping();
+
+    DatabaseProbe database();
 }

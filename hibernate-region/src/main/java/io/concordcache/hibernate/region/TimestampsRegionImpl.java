@@ -2,12 +2,20 @@ package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.mapping.DependencyGraph;
+import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.store.ReadLevel;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.hibernate.cache.spi.TimestampsRegion;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records when each query space (table) last changed. A space's entry is empty, and its version is the timestamp. While
@@ -26,22 +34,59 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
     public Object getFromCache(Object key, SharedSessionContractImplementor session) {
         Bytes space = KeyCodec.ofQuerySpace(key);
         TransactionSync transaction = TransactionSync.of(session);
-        if (!isUsable() || transaction.isSpacePending(this, space)) {
+        if (isExcluded(key) || !isUsable() || transaction.isSpacePending(this, space)) {
             return Long.MAX_VALUE;
         }
         Entry entry = entry(space);
         if (entry != null) {
             return entry.version();
         }
-        // Never written, evicted, or a writer's lock expired: recreate the entry unless it is locked.
+        // Not mapped, cleared, or a writer's lock expired: recreate the entry unless it is locked.
         var unused = store().offer(
                         this, new Command.PutFromLoad(slot(space), transaction.getCachingTimestamp(), Bytes.EMPTY));
         return Long.MAX_VALUE;
     }
 
+    /**
+     * Creates the missing entries of all mapped tables, as a best effort. Hibernate stops at a query's first missing space, so
+     * creating them on demand would cost two misses for each.
+     */
+    public void createSpaces() {
+        DependencyGraph graph = context().mapping().graph();
+        List<Bytes> spaces = graph.tables().stream()
+                .flatMap(table -> graph.querySpacesOf(table).stream())
+                .distinct()
+                .map(KeyCodec::ofQuerySpace)
+                .toList();
+        List<@Nullable Entry> entries =
+                store().read(this, () -> store().store().getAll(cacheId(), spaces, ReadLevel.LINEARIZABLE));
+        if (entries != null) {
+            long now = store().now();
+            await(CompletableFuture.allOf(IntStream.range(0, spaces.size())
+                    .filter(i -> entries.get(i) == null)
+                    .mapToObj(i -> store().offer(this, new Command.PutFromLoad(slot(spaces.get(i)), now, Bytes.EMPTY)))
+                    .filter(Objects::nonNull)
+                    .toArray(CompletableFuture<?>[]::new)));
+        }
+    }
+
     /** Marks the space as changed. Ignores Hibernate's timestamp in favour of those of the lock and unlock commands. */
     @Override
     public void putIntoCache(Object key, Object value, SharedSessionContractImplementor session) {
-        TransactionSync.of(session).markSpaceChanged(this, KeyCodec.ofQuerySpace(key));
+        if (!isExcluded(key)) {
+            TransactionSync.of(session).markSpaceChanged(this, KeyCodec.ofQuerySpace(key));
+        }
+    }
+
+    /** Locks a space that the session's next statement changes. */
+    public void lock(SharedSessionContractImplementor session, String space) {
+        if (!isExcluded(space)) {
+            TransactionSync.of(session).lockSpace(this, KeyCodec.ofQuerySpace(space));
+        }
+    }
+
+    private boolean isExcluded(Object space) {
+        List<String> excluded = context().settings().queryExcludedTables();
+        return !excluded.isEmpty() && excluded.contains(SqlNames.normalize(String.valueOf(space)));
     }
 }

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.store;
 
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.database.Connections;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
@@ -15,12 +16,12 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.hibernate.cache.CacheException;
-import org.hibernate.engine.jdbc.connections.spi.JdbcConnectionAccess;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.entity.AbstractEntityPersister;
@@ -174,11 +175,12 @@ public final class JdbcOutbox implements Outbox {
         if (locked != StoreConnection.LockResult.YES) {
             throw new CacheException("a region was destroyed during the outbox replay");
         }
-        store.unlock(lock, List.of(), List.copyOf(spaces));
+        store.unlock(
+                lock, List.of(), List.copyOf(spaces), Set.of()); // committed before the lock, so its loss is harmless
     }
 
     private List<Row> read() throws SQLException {
-        return withConnection(connection -> {
+        return Connections.run(factory, connection -> {
             try (PreparedStatement statement = connection.prepareStatement(select)) {
                 statement.setMaxRows(BATCH_SIZE);
                 statement.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
@@ -196,7 +198,7 @@ public final class JdbcOutbox implements Outbox {
     }
 
     private void delete(List<Row> rows) throws SQLException {
-        var unused = withConnection(connection -> {
+        var unused = Connections.run(factory, connection -> {
             try (PreparedStatement statement = connection.prepareStatement(delete)) {
                 statement.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
                 for (Row row : rows) {
@@ -206,33 +208,6 @@ public final class JdbcOutbox implements Outbox {
                 return statement.executeBatch();
             }
         });
-    }
-
-    private interface Work<T> {
-        T execute(Connection connection) throws SQLException;
-    }
-
-    private <T> T withConnection(Work<T> work) throws SQLException {
-        JdbcConnectionAccess access = factory.getJdbcServices().getBootstrapJdbcConnectionAccess();
-        Connection connection = access.obtainConnection();
-        try {
-            T result = work.execute(connection);
-            if (!connection.getAutoCommit()) {
-                connection.commit();
-            }
-            return result;
-        } catch (SQLException | RuntimeException e) {
-            try {
-                if (!connection.getAutoCommit()) {
-                    connection.rollback();
-                }
-            } catch (SQLException also) {
-                e.addSuppressed(also);
-            }
-            throw e;
-        } finally {
-            access.releaseConnection(connection);
-        }
     }
 
     @Override

@@ -36,4 +36,7 @@ public interface RegionHandle {
 
     /** Removes an entry on all nodes. Loads of it by transactions that are already running are rejected. */
     void invalidate(Bytes key);
+
+    /** Like {@link #invalidate}, for all entries. */
+    void clear();
 }

@@ -76,6 +76,12 @@ public final class RegionRecovery {
         schedule(Duration.ZERO);
     }
 
+    /** Like {@link #request}, for a recovery that also clears this cache. */
+    void requestClear(String cacheName) {
+        dirty.put(cacheName, new Object());
+        request();
+    }
+
     private void schedule(Duration delay) {
         if (scheduled.compareAndSet(false, true)) {
             var unused = timer.schedule(

@@ -349,7 +349,7 @@ public final class StoreConnection implements AutoCloseable {
 
     /** Releases a soft lock that may be held, without waiting. */
     public void abandon(LockId id) {
-        release(new Command.SoftUnlock(id, List.of(), List.of()), deadline());
+        release(new Command.SoftUnlock(id, List.of(), List.of()), deadline(), Set.of());
     }
 
     /**
@@ -396,27 +396,32 @@ public final class StoreConnection implements AutoCloseable {
     /**
      * Releases a soft lock and caches the written values, except those too large for the store. Waits up to the
      * operation timeout, then retries in the background until the lock expires.
+     *
+     * @param regions are cleared if the store has lost the lock, because others may then have cached the old state
      */
-    public void unlock(LockId id, List<WrittenValue> written, List<Slot> marks) {
+    public void unlock(LockId id, List<WrittenValue> written, List<Slot> marks, Set<RegionHandle> regions) {
         List<WrittenValue> largestFirst = new ArrayList<>(written);
         largestFirst.sort(Comparator.comparingInt(WrittenValue::size).reversed());
         try {
-            while (!tryUnlock(id, largestFirst, marks)) {
+            while (!tryUnlock(id, largestFirst, marks, regions)) {
                 largestFirst.remove(0);
             }
         } catch (StoreException e) {
             LOG.warn(
                     "Releasing a soft lock failed; retrying, and reading the locked entries from the database meanwhile: {}",
                     e.getMessage());
-            release(new Command.SoftUnlock(id, List.of(), marks), deadline());
+            release(new Command.SoftUnlock(id, List.of(), marks), deadline(), regions);
         }
     }
 
     /** Returns false if the caller should retry without the first value. */
-    private boolean tryUnlock(LockId id, List<WrittenValue> written, List<Slot> marks) {
+    private boolean tryUnlock(LockId id, List<WrittenValue> written, List<Slot> marks, Set<RegionHandle> regions) {
         try {
-            var unused = store.execute(new Command.SoftUnlock(
+            Outcome outcome = store.execute(new Command.SoftUnlock(
                     id, written.stream().map(WrittenValue::fill).toList(), marks));
+            if (outcome.status() != Outcome.Status.HELD) {
+                clear(regions);
+            }
             return true;
         } catch (RequestRejectedException e) {
             if (written.isEmpty() || !(isTooLarge(e) || isFull(e))) {
@@ -434,12 +439,31 @@ public final class StoreConnection implements AutoCloseable {
         }
     }
 
-    private void release(Command.SoftUnlock unlock, long deadline) {
+    private void release(Command.SoftUnlock unlock, long deadline, Set<RegionHandle> regions) {
         var unused = store.submit(unlock).whenComplete((outcomes, failure) -> {
             if (failure != null && System.nanoTime() - deadline < 0) {
-                var unusedToo = timer.schedule(() -> release(unlock, deadline), RetryTimer.RETRY_DELAY);
+                var unusedToo = timer.schedule(() -> release(unlock, deadline, regions), RetryTimer.RETRY_DELAY);
+            } else if (failure != null || outcomes.get(0).status() != Outcome.Status.HELD) {
+                clearLater(regions);
             }
         });
+    }
+
+    /** Clears regions now if the store is available, and otherwise as {@link #clearLater} does. */
+    public void clear(Set<? extends RegionHandle> regions) {
+        for (RegionHandle region : regions) {
+            try {
+                region.reopen(); // after a restart without a disk, its id may be another cache's
+                region.clear();
+            } catch (StoreException | CacheException e) {
+                clearLater(Set.of(region));
+            }
+        }
+    }
+
+    /** Clears regions as soon as the store is available; this node does not read until then. Does not block. */
+    public void clearLater(Set<RegionHandle> regions) {
+        regions.forEach(region -> recovery.requestClear(region.cacheName()));
     }
 
     /**

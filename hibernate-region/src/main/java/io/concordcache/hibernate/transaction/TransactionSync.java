@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionSync implements CacheTransactionSynchronization {
     private record LockTarget(RegionHandle region, Bytes key) {}
 
+    private record StatementLocks(List<LockTarget> places, Set<RegionHandle> regions) {}
+
     private final SharedSessionContractImplementor session;
     private final StoreConnection store;
     private final Map<LockTarget, Optional<Bytes>> items = new LinkedHashMap<>();
@@ -50,6 +52,8 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     private final Set<RegionHandle> wholeRegions = new LinkedHashSet<>();
     private final Set<LockTarget> spaces = new LinkedHashSet<>();
+    /** The spaces for which Hibernate has made the first of its two calls. */
+    private final Set<LockTarget> reportedSpaces = new HashSet<>();
     /** Without a transaction: the locked keys whose change Hibernate has not yet reported as finished. */
     private final Set<LockTarget> unfinished = new HashSet<>();
 
@@ -69,6 +73,13 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     /** Whether locks are deferred to {@link #transactionCompleting}. */
     private boolean defersLocks;
 
+    /** Whether a statement has changed cached data. Hibernate also locks entries for a refresh or a pessimistic lock. */
+    private boolean hasWritten;
+
+    /** Set while {@link #lockForStatement} collects locks. */
+    private @Nullable StatementLocks collected;
+
+    private boolean isReadingNatively;
     private boolean isRegistered;
     private @Nullable LockId lock;
 
@@ -115,11 +126,77 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     @Override
     public void transactionCompleting() {
         defersLocks = false; // later changes miss the batch and must lock immediately
-        if (hasChanged()) {
-            List<LockTarget> places = new ArrayList<>(items.keySet());
-            places.addAll(spaces);
-            lockOrProceed(places, wholeRegions);
+        if (hasWritten && hasChanged()) {
+            lockOrProceed(targets(), wholeRegions);
+        } else if (hasChanged()) {
+            lockIfAvailable();
         }
+    }
+
+    private List<LockTarget> targets() {
+        List<LockTarget> places = new ArrayList<>(items.keySet());
+        places.addAll(spaces);
+        return places;
+    }
+
+    /** Locks for a transaction that has changed nothing, and therefore commits in any case. */
+    private void lockIfAvailable() {
+        LockId id = store.newLockId();
+        try {
+            acquire(id, targets(), wholeRegions);
+            lock = id;
+        } catch (StoreException e) {
+            if (!(e instanceof StoreUnavailableException)) {
+                store.abandon(id);
+            }
+            store.clearLater(regions(targets(), wholeRegions)); // a refresh may follow a change outside Hibernate
+            complete(false);
+        }
+    }
+
+    /** Returns whether the state that Hibernate is loading may come from the application's own SQL. */
+    public boolean isReadingNatively() {
+        return isReadingNatively;
+    }
+
+    public void setReadingNatively(boolean value) {
+        isReadingNatively = value;
+    }
+
+    public void recordWrite() {
+        hasWritten = true;
+    }
+
+    /**
+     * Takes the locks that {@code locking} requests for one statement, with one command at most.
+     *
+     * @return what to run after the statement: without a transaction, it releases the locks unless Hibernate holds others
+     */
+    public Runnable lockForStatement(Runnable locking) {
+        if (defersLocks) {
+            locking.run();
+            return () -> {};
+        }
+        boolean wasIdle = !hasChanged();
+        StatementLocks locks = new StatementLocks(new ArrayList<>(), new LinkedHashSet<>());
+        collected = locks;
+        try {
+            locking.run();
+            if (!locks.places.isEmpty() || !locks.regions.isEmpty()) {
+                lockOrProceed(locks.places, locks.regions);
+                registerForCompletion();
+            }
+        } catch (RuntimeException e) {
+            revert(() -> {
+                locks.places.forEach(items::remove);
+                locks.places.forEach(spaces::remove);
+                wholeRegions.removeAll(locks.regions);
+            });
+            throw e;
+        } finally {
+            collected = null;
+        }
+        return wasIdle && !ownsTransaction && !isRegistered ? () -> complete(true) : () -> {};
     }
 
     @Override
@@ -178,7 +255,11 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     public void lock(RegionHandle region, Bytes key) {
         if (!mayWrite()) {
             // A refresh outside a transaction, whose completion is never reported.
-            region.invalidate(key);
+            try {
+                region.invalidate(key);
+            } catch (CacheException e) {
+                store.clearLater(Set.of(region));
+            }
             return;
         }
         LockTarget place = new LockTarget(region, key);
@@ -189,7 +270,8 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         }
     }
 
-    private boolean mayWrite() {
+    /** Returns false for a stateful session without a transaction, which locks only to refresh. */
+    public boolean mayWrite() {
         return session.isTransactionInProgress()
                 || !session.isEventSource()
                 || session.getFactory().getSessionFactoryOptions().isAllowOutOfTransactionUpdateOperations();
@@ -197,7 +279,12 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     public void lockAll(RegionHandle region) {
         shared().addWriter(this);
-        if (wholeRegions.add(region) && !defersLocks) {
+        if (!wholeRegions.add(region) || defersLocks) {
+            return;
+        }
+        if (collected != null) {
+            collected.regions.add(region);
+        } else {
             try {
                 lockOrProceed(List.of(), Set.of(region));
             } catch (CacheException e) {
@@ -214,15 +301,31 @@ public final class TransactionSync implements CacheTransactionSynchronization {
      */
     public void markSpaceChanged(RegionHandle timestamps, Bytes space) {
         LockTarget place = new LockTarget(timestamps, space);
-        shared().addWriter(this);
-        if (!spaces.add(place)) {
+        if (reportedSpaces.contains(place)) {
             finishChange(place);
-        } else if (!defersLocks) {
+            return;
+        }
+        lockSpace(timestamps, space);
+        reportedSpaces.add(place);
+        if (!ownsTransaction && !isRegistered) {
+            unfinished.add(place);
+        }
+    }
+
+    public void lockSpace(RegionHandle timestamps, Bytes space) {
+        LockTarget place = new LockTarget(timestamps, space);
+        hasWritten = true;
+        shared().addWriter(this);
+        if (spaces.add(place) && !defersLocks) {
             lockNow(place);
         }
     }
 
     private void lockNow(LockTarget place) {
+        if (collected != null) {
+            collected.places.add(place);
+            return;
+        }
         try {
             lockOrProceed(List.of(place), Set.of());
         } catch (CacheException e) {
@@ -306,9 +409,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             }
             store.checkMayCommitUnlocked(e);
             // Abandoning the lock also gives up all the keys that it already held.
-            List<LockTarget> held = new ArrayList<>(items.keySet());
-            held.addAll(spaces);
-            proceedUnlocked(held, wholeRegions);
+            proceedUnlocked(targets(), wholeRegions);
             if (!isFirst) {
                 store.abandon(id);
             }
@@ -437,7 +538,8 @@ public final class TransactionSync implements CacheTransactionSynchronization {
                     spaces.stream()
                             .filter(place -> place.region.isOpen())
                             .map(place -> place.region.slot(place.key))
-                            .toList());
+                            .toList(),
+                    regions(targets(), wholeRegions));
         }
         if (unlocked != null) {
             unlocked.complete();
@@ -448,6 +550,8 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         refreshed.clear();
         wholeRegions.clear();
         spaces.clear();
+        reportedSpaces.clear();
+        hasWritten = false;
         unfinished.clear();
         shared().removeWriter(this);
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The database server that all applications use. It exits when its standard input closes. */
-enum Database {
+public enum Database {
     H2 {
         @Override
         boolean isInstalled() {
@@ -16,12 +16,12 @@ enum Database {
         }
 
         @Override
-        List<String> command(String address, Path directory) {
+        public List<String> command(String address, Path directory) {
             return StressCluster.java(List.of(), "h2", "9092");
         }
 
         @Override
-        String url(String address) {
+        public String url(String address) {
             return "jdbc:h2:tcp://" + address + ":9092/mem:stress;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=5000";
         }
     },
@@ -36,7 +36,7 @@ enum Database {
 
         /** Runs as another user, because PostgreSQL refuses to run as root. */
         @Override
-        List<String> command(String address, Path directory) {
+        public List<String> command(String address, Path directory) {
             try (Stream<Path> versions = Files.list(Path.of(PARENT))) {
                 String programs =
                         versions.sorted().toList().get(0).resolve("bin").toString();
@@ -64,7 +64,7 @@ enum Database {
         }
 
         @Override
-        String url(String address) {
+        public String url(String address) {
             return "jdbc:postgresql://" + address + "/postgres?user=stress";
         }
     };
@@ -72,7 +72,7 @@ enum Database {
     abstract boolean isInstalled();
 
     /** Returns the command that starts the server, whose first output line is "up". */
-    abstract List<String> command(String address, Path directory);
+    public abstract List<String> command(String address, Path directory);
 
-    abstract String url(String address);
+    public abstract String url(String address);
 }

@@ -1,0 +1,39 @@
+package io.concordcache.hibernate;
+
+import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.database.DatabaseProbe;
+import io.concordcache.hibernate.mapping.CacheMapping;
+import java.util.Objects;
+import org.hibernate.boot.Metadata;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.jspecify.annotations.Nullable;
+
+/** Analyzes the mapping on first use, because it is incomplete while integrators run, and then releases Hibernate's boot model. Thread-safe. */
+final class LazyMapping {
+    record Result(CacheMapping mapping, DatabaseProbe database) {}
+
+    private final SessionFactoryImplementor factory;
+    private final RegionSettings settings;
+    private @Nullable Metadata metadata;
+    private volatile @Nullable Result result;
+
+    LazyMapping(Metadata metadata, SessionFactoryImplementor factory, RegionSettings settings) {
+        this.metadata = metadata;
+        this.factory = factory;
+        this.settings = settings;
+    }
+
+    Result get() {
+        Result known = result;
+        return known == null ? analyze() : known;
+    }
+
+    private synchronized Result analyze() {
+        if (metadata != null) {
+            CacheMapping mapping = new CacheMapping(metadata, factory);
+            result = new Result(mapping, new DatabaseProbe(factory, mapping, settings.database()));
+            metadata = null;
+        }
+        return Objects.requireNonNull(result);
+    }
+}

@@ -1,0 +1,32 @@
+package io.concordcache.hibernate.database;
+
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
+import org.hibernate.boot.registry.classloading.spi.ClassLoadingException;
+import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.service.ServiceRegistry;
+
+/** Detects Spring's routing data source, which selects a database without Hibernate's knowledge. */
+final class RoutingDataSources {
+    private static final String ROUTING = "org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource";
+
+    private RoutingDataSources() {}
+
+    static boolean isUsedBy(SessionFactoryImplementor factory) {
+        ServiceRegistry services = factory.getServiceRegistry();
+        ConnectionProvider provider = factory.getSessionFactoryOptions().isMultiTenancyEnabled()
+                ? null
+                : services.getService(ConnectionProvider.class);
+        if (provider == null || !provider.isUnwrappableAs(DataSource.class)) {
+            return false;
+        }
+        try {
+            Class<?> routing = services.requireService(ClassLoaderService.class).classForName(ROUTING);
+            return provider.unwrap(DataSource.class).isWrapperFor(routing);
+        } catch (ClassLoadingException | SQLException | UnsupportedOperationException e) {
+            return false; // no Spring, or a data source that wraps nothing
+        }
+    }
+}

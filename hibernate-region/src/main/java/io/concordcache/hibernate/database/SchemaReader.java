@@ -1,0 +1,106 @@
+package io.concordcache.hibernate.database;
+
+import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Cascade;
+import io.concordcache.hibernate.mapping.ColumnType;
+import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.mapping.TableChange;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.hibernate.boot.model.naming.Identifier;
+import org.hibernate.boot.model.relational.QualifiedTableName;
+import org.hibernate.sql.model.MutationType;
+import org.jspecify.annotations.Nullable;
+
+/** Reads delete rules and column types from JDBC metadata, because a schema from migration scripts may differ from the mapping. */
+final class SchemaReader {
+    private record TableName(
+            @Nullable String catalog, @Nullable String schema, String name) {}
+
+    private final DatabaseMetaData database;
+    private final Set<TableName> visited = new HashSet<>();
+    private final Set<Cascade> cascades = new LinkedHashSet<>();
+    private final Map<String, ColumnType> columns = new HashMap<>();
+
+    private SchemaReader(DatabaseMetaData database) {
+        this.database = database;
+    }
+
+    static DatabaseSchema read(Connection connection, CacheMapping mapping) throws SQLException {
+        SchemaReader reader = new SchemaReader(connection.getMetaData());
+        String catalog = connection.getCatalog();
+        for (QualifiedTableName mapped : mapping.tables()) {
+            // An unqualified table may be in any schema of the search path, or in that of each tenant.
+            TableName table = new TableName(
+                    mapped.getCatalogName() == null ? catalog : reader.storedName(mapped.getCatalogName()),
+                    mapped.getSchemaName() == null ? null : reader.storedName(mapped.getSchemaName()),
+                    reader.storedName(mapped.getTableName()));
+            reader.readCascadesInto(table);
+            if (!mapping.graph().dependenciesOn(SqlNames.normalize(table.name)).isEmpty()) {
+                reader.readColumns(table);
+            }
+        }
+        return new DatabaseSchema(List.copyOf(reader.cascades), reader.columns);
+    }
+
+    private String storedName(Identifier name) throws SQLException {
+        if (name.isQuoted()
+                ? database.storesUpperCaseQuotedIdentifiers() && database.storesUpperCaseIdentifiers()
+                : database.storesUpperCaseIdentifiers()) {
+            return name.getText().toUpperCase(Locale.ROOT);
+        }
+        return (name.isQuoted() ? database.storesLowerCaseQuotedIdentifiers() : database.storesLowerCaseIdentifiers())
+                ? name.getText().toLowerCase(Locale.ROOT)
+                : name.getText();
+    }
+
+    /** Also follows cascades through tables that are not mapped. */
+    private void readCascadesInto(TableName table) throws SQLException {
+        if (!visited.add(table)) {
+            return;
+        }
+        List<TableName> parents = new ArrayList<>();
+        try (ResultSet keys = database.getImportedKeys(table.catalog, table.schema, table.name)) {
+            while (keys.next()) {
+                TableName parent = new TableName(
+                        keys.getString("PKTABLE_CAT"), keys.getString("PKTABLE_SCHEM"), keys.getString("PKTABLE_NAME"));
+                int rule = keys.getInt("DELETE_RULE");
+                if (rule != DatabaseMetaData.importedKeyNoAction && rule != DatabaseMetaData.importedKeyRestrict) {
+                    MutationType type =
+                            rule == DatabaseMetaData.importedKeyCascade ? MutationType.DELETE : MutationType.UPDATE;
+                    if (cascades.add(new Cascade(
+                            SqlNames.normalize(parent.name),
+                            new TableChange(SqlNames.normalize(table.name), type, null)))) {
+                        parents.add(parent);
+                    }
+                }
+            }
+        }
+        for (TableName parent : parents) {
+            readCascadesInto(parent);
+        }
+    }
+
+    private void readColumns(TableName table) throws SQLException {
+        try (ResultSet found = database.getColumns(table.catalog, table.schema, table.name, "%")) {
+            while (found.next()) {
+                columns.merge(
+                        SqlNames.normalize(found.getString("TABLE_NAME")) + "."
+                                + SqlNames.normalize(found.getString("COLUMN_NAME")),
+                        new ColumnType(
+                                found.getInt("DATA_TYPE"), found.getInt("COLUMN_SIZE"), found.getInt("DECIMAL_DIGITS")),
+                        (one, other) -> one.equals(other) ? one : ColumnType.UNKNOWN);
+            }
+        }
+    }
+}

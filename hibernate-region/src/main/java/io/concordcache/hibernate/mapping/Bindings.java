@@ -1,0 +1,129 @@
+package io.concordcache.hibernate.mapping;
+
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.hibernate.boot.Metadata;
+import org.hibernate.boot.query.NamedNativeQueryDefinition;
+import org.hibernate.mapping.Collection;
+import org.hibernate.mapping.Column;
+import org.hibernate.mapping.Component;
+import org.hibernate.mapping.IndexedCollection;
+import org.hibernate.mapping.Join;
+import org.hibernate.mapping.OneToMany;
+import org.hibernate.mapping.PersistentClass;
+import org.hibernate.mapping.Property;
+import org.hibernate.mapping.RootClass;
+import org.hibernate.mapping.SoftDeletable;
+import org.hibernate.mapping.Table;
+import org.hibernate.mapping.ToOne;
+import org.hibernate.mapping.Value;
+import org.jspecify.annotations.Nullable;
+
+/** Reads tables, columns and SQL fragments from Hibernate's boot model. Names are {@linkplain SqlNames normalized}. */
+final class Bindings {
+    private Bindings() {}
+
+    static Stream<RootClass> roots(Metadata metadata) {
+        return metadata.getEntityBindings().stream()
+                .filter(RootClass.class::isInstance)
+                .map(RootClass.class::cast);
+    }
+
+    static String name(Table table) {
+        return SqlNames.normalize(table.getName());
+    }
+
+    /** Returns the tables of an entity with its superclasses and subclasses. */
+    static Stream<Table> tables(PersistentClass entity) {
+        return Stream.concat(
+                        entity.getSubclassTableClosure().stream(),
+                        entity.getSubclassJoinClosure().stream().map(Join::getTable))
+                .distinct();
+    }
+
+    static Stream<Value> values(PersistentClass entity) {
+        return Stream.concat(
+                        Stream.of(entity.getIdentifier(), entity.getDiscriminator()),
+                        entity.getSubclassPropertyClosure().stream()
+                                .filter(property -> !property.isBackRef())
+                                .map(Property::getValue))
+                .filter(Objects::nonNull);
+    }
+
+    static Stream<Value> values(Collection collection) {
+        return Stream.of(
+                        collection.getKey(),
+                        collection.isOneToMany() ? null : collection.getElement(),
+                        collection instanceof IndexedCollection indexed ? indexed.getIndex() : null)
+                .filter(Objects::nonNull);
+    }
+
+    /** Replaces an embeddable by its attributes. */
+    static Stream<Value> leaves(Value value) {
+        return value instanceof Component component
+                ? component.getProperties().stream().flatMap(property -> leaves(property.getValue()))
+                : Stream.of(value);
+    }
+
+    /** Returns the names of the columns, and the words of the formulas. */
+    static Set<String> columns(Stream<Value> values) {
+        return values.flatMap(value -> value.getSelectables().stream())
+                .flatMap(each -> each instanceof Column column
+                        ? Stream.of(SqlNames.normalize(column.getName()))
+                        : SqlNames.words(each.getText()).stream())
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** Returns the formulas and read expressions. */
+    static String expressions(Stream<Value> values) {
+        return join(values.flatMap(value -> value.getSelectables().stream())
+                .map(each -> each instanceof Column column ? column.getCustomRead() : each.getText()));
+    }
+
+    /** Returns the SQL that hides rows of an entity; empty if there is none. */
+    static String restrictions(PersistentClass entity) {
+        return join(Stream.of(entity.getWhere(), softDeleteColumn(entity.getRootClass())));
+    }
+
+    static String restrictions(Collection collection) {
+        return join(Stream.of(collection.getWhere(), collection.getManyToManyWhere(), softDeleteColumn(collection)));
+    }
+
+    static String ordering(Collection collection) {
+        return join(Stream.of(collection.getOrderBy(), collection.getManyToManyOrdering()));
+    }
+
+    /** Returns the queries that stand in for an entity's tables. */
+    static String subselects(PersistentClass entity) {
+        return join(tables(entity).flatMap(table -> Stream.of(table.getSubselect(), table.getViewQuery())));
+    }
+
+    /** Returns the SQL of a custom loader; empty if there is none. */
+    static String loader(Metadata metadata, @Nullable String name) {
+        NamedNativeQueryDefinition<?> query = name == null ? null : metadata.getNamedNativeQueryMapping(name);
+        return query == null ? "" : query.getSqlQueryString();
+    }
+
+    private static @Nullable String softDeleteColumn(SoftDeletable owner) {
+        Column column = owner.getSoftDeleteColumn();
+        return column == null ? null : column.getName();
+    }
+
+    /** Returns the entity that a value refers to, or null if it is no association. */
+    static @Nullable PersistentClass target(Metadata metadata, Value value) {
+        if (value instanceof OneToMany elements) {
+            return elements.getAssociatedClass();
+        }
+        return value instanceof ToOne reference ? metadata.getEntityBinding(reference.getReferencedEntityName()) : null;
+    }
+
+    private static String join(Stream<@Nullable String> fragments) {
+        return fragments
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining(" "))
+                .strip();
+    }
+}

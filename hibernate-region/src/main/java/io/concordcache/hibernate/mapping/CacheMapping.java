@@ -1,0 +1,194 @@
+package io.concordcache.hibernate.mapping;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.hibernate.boot.Metadata;
+import org.hibernate.boot.model.relational.QualifiedTableName;
+import org.hibernate.boot.model.relational.SqlStringGenerationContext;
+import org.hibernate.cache.spi.access.CachedDomainDataAccess;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.generator.internal.TenantIdGeneration;
+import org.hibernate.mapping.Collection;
+import org.hibernate.mapping.PersistentClass;
+import org.hibernate.mapping.Property;
+import org.hibernate.mapping.Table;
+import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
+import org.hibernate.sql.model.MutationType;
+import org.jspecify.annotations.Nullable;
+
+/** All that the cache needs to know of a session factory's mapping. Does not retain Hibernate's boot model. Immutable. */
+public final class CacheMapping {
+    /** The name of the filter by which Hibernate implements {@code @TenantId}. */
+    public static final String TENANT_FILTER = "_tenantId";
+
+    private final Map<Role, String> signatures = new HashMap<>();
+    private final Map<String, EntityColumns> entities = new HashMap<>();
+    private final Map<String, Set<String>> collectionColumns = new HashMap<>();
+    private final Set<Role> perTenant = new HashSet<>();
+    private final Set<String> customLoaders = new HashSet<>();
+    private final String querySignature;
+    private final List<String> warnings;
+    private final DependencyGraph graph;
+    private final List<QualifiedTableName> tables;
+
+    /**
+     * How a concrete entity class is written.
+     *
+     * @param ofAttributes the columns of each attribute, in the order of the entity's state
+     * @param inserted the columns that an insert writes
+     * @param generated the columns that any update may change
+     */
+    public record EntityColumns(
+            List<Set<String>> ofAttributes,
+            Set<String> inserted,
+            Set<String> generated,
+            WrittenStateCheck afterInsert,
+            WrittenStateCheck afterUpdate) {}
+
+    /** Must be called after the session factory has built its persisters. */
+    public CacheMapping(Metadata metadata, SessionFactoryImplementor factory) {
+        SqlStringGenerationContext names = factory.getSqlStringGenerationContext();
+        MappingSignatures describer = new MappingSignatures(metadata, names);
+        Predicate<PersistentClass> isPerTenant = perTenantRule(metadata, factory);
+        Bindings.roots(metadata).forEach(root -> {
+            if (root.getLoaderName() != null) {
+                customLoaders.add(root.getEntityName());
+            }
+            add(new Role(Role.Kind.ENTITY, root.getEntityName()), describer.ofEntity(root), isPerTenant.test(root));
+            add(
+                    new Role(Role.Kind.NATURAL_ID, root.getEntityName()),
+                    describer.ofNaturalId(root),
+                    isPerTenant.test(root));
+        });
+        for (Collection each : metadata.getCollectionBindings()) {
+            add(
+                    new Role(Role.Kind.COLLECTION, each.getRole()),
+                    describer.ofCollection(each),
+                    isPerTenant.test(each.getOwner()));
+            if (each.getLoaderName() != null) {
+                customLoaders.add(each.getRole());
+            }
+            if (each.isOneToMany()) {
+                collectionColumns.put(each.getRole(), Bindings.columns(Bindings.values(each)));
+            }
+        }
+        metadata.getEntityBindings().forEach(each -> entities.put(each.getEntityName(), columns(metadata, each)));
+        querySignature = UUID.nameUUIDFromBytes(signatures.values().stream()
+                        .sorted()
+                        .collect(Collectors.joining())
+                        .getBytes(StandardCharsets.UTF_8))
+                .toString();
+        signatures.keySet().removeIf(role -> access(factory, role) == null);
+        warnings = VolatileSqlCheck.warnings(metadata, signatures.keySet());
+        graph = DependencyGraph.of(metadata, names, signatures.keySet());
+        tables = metadata.collectTableMappings().stream()
+                .filter(Table::isPhysicalTable)
+                .filter(table -> factory.getSessionFactoryOptions().isQueryCacheEnabled()
+                        || !graph.dependenciesOn(Bindings.name(table)).isEmpty())
+                .map(table -> new QualifiedTableName(
+                        names.catalogWithDefault(table.getCatalogIdentifier()),
+                        names.schemaWithDefault(table.getSchemaIdentifier()),
+                        table.getNameIdentifier()))
+                .toList();
+    }
+
+    private void add(Role role, String signature, boolean isPerTenant) {
+        signatures.put(role, role.kind() + signature);
+        if (isPerTenant) {
+            perTenant.add(role);
+        }
+    }
+
+    /** With a schema per tenant, shared tables are those that name their schema while others do not. */
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
+    private static Predicate<PersistentClass> perTenantRule(Metadata metadata, SessionFactoryImplementor factory) {
+        Predicate<PersistentClass> isQualified = entity -> entity.getRootTable().getSchema() != null
+                || entity.getRootTable().getCatalog() != null;
+        if (factory.getSessionFactoryOptions().isMultiTenancyEnabled()
+                && !factory.getDefinedFilterNames().contains(TENANT_FILTER)) {
+            return Bindings.roots(metadata).allMatch(isQualified) ? entity -> true : isQualified.negate();
+        }
+        return entity -> Stream.of(factory.getMappingMetamodel()
+                        .getEntityDescriptor(entity.getEntityName())
+                        .getEntityMetamodel()
+                        .getGenerators())
+                .anyMatch(TenantIdGeneration.class::isInstance);
+    }
+
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
+    private static EntityColumns columns(Metadata metadata, PersistentClass entity) {
+        List<Property> properties = entity.getPropertyClosure();
+        return new EntityColumns(
+                properties.stream()
+                        .map(each -> Bindings.columns(Stream.of(each.getValue())))
+                        .toList(),
+                Bindings.columns(Bindings.values(entity)),
+                Bindings.columns(properties.stream()
+                        .filter(each -> each.getValueGeneratorCreator() != null || each == entity.getVersion())
+                        .filter(each -> each.isUpdateable() || !each.isInsertable())
+                        .map(Property::getValue)),
+                WrittenStateCheck.of(metadata, entity, MutationType.INSERT),
+                WrittenStateCheck.of(metadata, entity, MutationType.UPDATE));
+    }
+
+    /** Returns the access strategy of a role, or null if the role is not cached. */
+    public static @Nullable CachedDomainDataAccess access(SessionFactoryImplementor factory, Role role) {
+        MappingMetamodelImplementor model = factory.getMappingMetamodel();
+        return switch (role.kind()) {
+            case ENTITY -> model.getEntityDescriptor(role.name()).getCacheAccessStrategy();
+            case NATURAL_ID -> model.getEntityDescriptor(role.name()).getNaturalIdCacheAccessStrategy();
+            case COLLECTION -> model.getCollectionDescriptor(role.name()).getCacheAccessStrategy();
+        };
+    }
+
+    /** Returns the {@linkplain MappingSignatures signature} of a cached role. */
+    public String signature(Role role) {
+        return Objects.requireNonNull(signatures.get(role), role.name());
+    }
+
+    /** Returns the signature of the whole mapping, any part of which may shape a query's result. */
+    public String querySignature() {
+        return querySignature;
+    }
+
+    /** Returns whether each row of the role belongs to one tenant. Other rows are cached once for each tenant that reads them. */
+    public boolean isPerTenant(Role role) {
+        return perTenant.contains(role);
+    }
+
+    public boolean hasCustomLoader(Role role) {
+        return customLoaders.contains(role.name());
+    }
+
+    public EntityColumns entity(String entityName) {
+        return Objects.requireNonNull(entities.get(entityName), entityName);
+    }
+
+    /** Returns the columns that a collection writes in the table of its elements, or null if it has a table of its own. */
+    public @Nullable Set<String> joinColumns(String collectionRole) {
+        return collectionColumns.get(collectionRole);
+    }
+
+    /** Returns a message for each part of the mapping that no cache can keep current. */
+    public List<String> warnings() {
+        return warnings;
+    }
+
+    public DependencyGraph graph() {
+        return graph;
+    }
+
+    /** Returns the tables whose content may be cached. */
+    public List<QualifiedTableName> tables() {
+        return tables;
+    }
+}

@@ -1,0 +1,46 @@
+package io.concordcache.hibernate.mapping;
+
+import java.util.Collections;
+import java.util.Set;
+import org.hibernate.sql.model.MutationType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * States that the cached values of a role are read from a table.
+ *
+ * @param columns the columns that are read, or null for any
+ * @param ownerAttribute for an inverse one-to-many collection, the element's attribute that refers to the owner's identifier; otherwise null
+ */
+public record Dependency(
+        Role role,
+        Use use,
+        String table,
+        @Nullable Set<String> columns,
+        @Nullable String ownerAttribute) {
+    /** What the table is to the role. */
+    public enum Use {
+        /** Has the row of an entity. */
+        PRIMARY_ROW,
+        /** Has further rows of one entry: a secondary table or a collection table. */
+        OWNED_ROWS,
+        /** Has the elements of a one-to-many collection, which can move between owners. */
+        ELEMENTS,
+        /** Decides the order, keys or visibility of associated entities. */
+        TARGETS,
+        /** Is named in a formula, restriction or subselect. */
+        SUBQUERY
+    }
+
+    public boolean isAffectedBy(TableChange change) {
+        if (change.type() == MutationType.INSERT && use != Use.ELEMENTS) {
+            return use == Use.OWNED_ROWS || use == Use.SUBQUERY; // the absence of an entity is not cached
+        }
+        Set<String> written = change.columns();
+        return columns == null || written == null || !Collections.disjoint(columns, written);
+    }
+
+    /** Returns whether a write of one entry of the role leaves its other entries unchanged. */
+    public boolean isPerEntry() {
+        return use == Use.PRIMARY_ROW || use == Use.OWNED_ROWS;
+    }
+}

@@ -1,0 +1,138 @@
+package io.concordcache.hibernate.mapping;
+
+import io.concordcache.hibernate.mapping.Dependency.Use;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.hibernate.boot.Metadata;
+import org.hibernate.mapping.Collection;
+import org.hibernate.mapping.IndexedCollection;
+import org.hibernate.mapping.ManyToOne;
+import org.hibernate.mapping.PersistentClass;
+import org.hibernate.mapping.Property;
+import org.hibernate.mapping.RootClass;
+import org.hibernate.mapping.Table;
+import org.hibernate.mapping.Value;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the {@link Dependency dependencies} of all roles from a mapping. SQL fragments are split into words, not parsed. */
+final class DependencyAnalyzer {
+    private static final Pattern ALL_COLUMNS = Pattern.compile("(?i)(?:select|,|\\.)\\s*\\*");
+
+    private final Metadata metadata;
+    private final Set<String> tables;
+    private final List<Dependency> dependencies = new ArrayList<>();
+
+    private DependencyAnalyzer(Metadata metadata) {
+        this.metadata = metadata;
+        tables = metadata.collectTableMappings().stream().map(Bindings::name).collect(Collectors.toSet());
+    }
+
+    /** Includes the roles that are not cached, because queries read them too. */
+    static List<Dependency> analyze(Metadata metadata) {
+        DependencyAnalyzer analyzer = new DependencyAnalyzer(metadata);
+        Bindings.roots(metadata).forEach(analyzer::addEntity);
+        metadata.getCollectionBindings().forEach(analyzer::addCollection);
+        return analyzer.dependencies;
+    }
+
+    private void addEntity(RootClass entity) {
+        Role role = new Role(Role.Kind.ENTITY, entity.getEntityName());
+        String sql = String.join(
+                " ",
+                Bindings.expressions(Bindings.values(entity)),
+                Bindings.restrictions(entity),
+                Bindings.subselects(entity),
+                Bindings.loader(metadata, entity.getLoaderName()));
+        Set<String> columns = Bindings.columns(Bindings.values(entity));
+        columns.addAll(SqlNames.words(sql));
+        List<Table> primary = entity.getSubclassTableClosure();
+        Bindings.tables(entity).forEach(table -> {
+            boolean isPrimary = primary.contains(table);
+            add(role, isPrimary ? Use.PRIMARY_ROW : Use.OWNED_ROWS, table, isPrimary ? columns : null);
+        });
+        addSubqueries(role, sql, entity.getSynchronizedTables());
+        Bindings.values(entity).flatMap(Bindings::leaves).forEach(value -> addTarget(role, value, Set.of()));
+
+        if (entity.hasNaturalId()) {
+            Role naturalId = new Role(Role.Kind.NATURAL_ID, entity.getEntityName());
+            Set<String> parts = Bindings.columns(entity.getProperties().stream()
+                    .filter(Property::isNaturalIdentifier)
+                    .map(Property::getValue));
+            Bindings.tables(entity).forEach(table -> add(naturalId, Use.PRIMARY_ROW, table, parts));
+            addSubqueries(naturalId, Bindings.subselects(entity), entity.getSynchronizedTables());
+        }
+    }
+
+    private void addCollection(Collection collection) {
+        Role role = new Role(Role.Kind.COLLECTION, collection.getRole());
+        String sql = String.join(
+                " ",
+                Bindings.expressions(Bindings.values(collection)),
+                Bindings.restrictions(collection),
+                Bindings.ordering(collection),
+                Bindings.loader(metadata, collection.getLoaderName()));
+        addSubqueries(role, sql, collection.getSynchronizedTables());
+        Set<String> criteria = new HashSet<>(SqlNames.words(sql));
+        PersistentClass element = Bindings.target(metadata, collection.getElement());
+        if (element != null) {
+            Set<String> ordering = SqlNames.words(Bindings.ordering(collection)); // names attributes or columns
+            criteria.addAll(Bindings.columns(element.getSubclassPropertyClosure().stream()
+                    .filter(property -> ordering.contains(SqlNames.normalize(property.getName())))
+                    .map(Property::getValue)));
+            if (collection instanceof IndexedCollection indexed && collection.isMap()) {
+                criteria.addAll(Bindings.columns(Stream.of(indexed.getIndex())));
+            }
+        }
+        if (element == null || !collection.isOneToMany()) {
+            add(role, Use.OWNED_ROWS, collection.getCollectionTable(), null);
+            Bindings.values(collection).flatMap(Bindings::leaves).forEach(value -> addTarget(role, value, criteria));
+            return;
+        }
+        criteria.addAll(Bindings.columns(Bindings.values(collection)));
+        criteria.addAll(SqlNames.words(Bindings.restrictions(element)));
+        String owner = collection.getReferencedPropertyName() == null ? collection.getMappedByProperty() : null;
+        Bindings.tables(element)
+                .forEach(table ->
+                        dependencies.add(new Dependency(role, Use.ELEMENTS, Bindings.name(table), criteria, owner)));
+        addSubqueries(
+                role,
+                Bindings.restrictions(element) + " " + Bindings.subselects(element),
+                element.getSynchronizedTables());
+    }
+
+    /** A reference depends on its target's table only if that can hide, order or lose the target. */
+    private void addTarget(Role role, Value reference, Set<String> criteria) {
+        PersistentClass target = Bindings.target(metadata, reference);
+        if (target == null) {
+            return;
+        }
+        Set<String> columns = new HashSet<>(criteria);
+        columns.addAll(SqlNames.words(Bindings.restrictions(target)));
+        boolean mayDangle = reference instanceof ManyToOne key && key.getNotFoundAction() != null;
+        if (mayDangle || !columns.isEmpty()) {
+            Bindings.tables(target).forEach(table -> add(role, mayDangle ? Use.SUBQUERY : Use.TARGETS, table, columns));
+            addSubqueries(role, Bindings.restrictions(target), Set.of());
+        }
+    }
+
+    private void addSubqueries(Role role, String sql, Set<String> declared) {
+        Set<String> words = SqlNames.words(sql);
+        if (words.contains("select")) {
+            Set<String> columns = ALL_COLUMNS.matcher(sql).find() ? null : words;
+            words.stream()
+                    .filter(tables::contains)
+                    .forEach(table -> dependencies.add(new Dependency(role, Use.SUBQUERY, table, columns, null)));
+        }
+        declared.forEach(
+                table -> dependencies.add(new Dependency(role, Use.SUBQUERY, SqlNames.normalize(table), null, null)));
+    }
+
+    private void add(Role role, Use use, Table table, @Nullable Set<String> columns) {
+        dependencies.add(new Dependency(role, use, Bindings.name(table), columns, null));
+    }
+}

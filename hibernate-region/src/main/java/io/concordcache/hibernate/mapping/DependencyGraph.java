@@ -1,0 +1,111 @@
+package io.concordcache.hibernate.mapping;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.hibernate.annotations.OnDeleteAction;
+import org.hibernate.boot.Metadata;
+import org.hibernate.boot.model.relational.SqlStringGenerationContext;
+import org.hibernate.mapping.Table;
+import org.hibernate.sql.model.MutationType;
+
+/** Finds the cached roles and query spaces that a change of a table affects. Immutable. */
+public final class DependencyGraph {
+    private final Map<String, List<Dependency>> dependencies;
+    private final Map<String, Set<String>> querySpaces;
+    private final List<Cascade> mappedCascades;
+
+    /** @param querySpaces by table, the names under which cached queries may have read it; has every known table */
+    private DependencyGraph(
+            List<Dependency> dependencies, Map<String, Set<String>> querySpaces, List<Cascade> mappedCascades) {
+        this.dependencies = dependencies.stream().distinct().collect(Collectors.groupingBy(Dependency::table));
+        this.querySpaces = querySpaces;
+        this.mappedCascades = mappedCascades;
+    }
+
+    static DependencyGraph of(Metadata metadata, SqlStringGenerationContext names, Set<Role> cached) {
+        Map<String, Set<String>> own = new TreeMap<>();
+        Stream.concat(
+                        metadata.collectTableMappings().stream()
+                                .filter(Table::isPhysicalTable)
+                                .map(table -> table.getQualifiedName(names)),
+                        metadata.getEntityBindings().stream()
+                                .flatMap(entity -> entity.getSynchronizedTables().stream()))
+                .forEach(space -> own.computeIfAbsent(SqlNames.normalize(space), table -> new TreeSet<>())
+                        .add(space));
+        Map<String, Set<String>> spaces = new TreeMap<>();
+        own.forEach((table, ofTable) -> spaces.put(table, new TreeSet<>(ofTable)));
+
+        // Hibernate does not count the tables of a subquery among the spaces of a query, so a change marks the role's
+        // own.
+        List<Dependency> all = DependencyAnalyzer.analyze(metadata);
+        Map<Role, Set<String>> ofRoles = all.stream()
+                .filter(each -> each.isPerEntry() || each.use() == Dependency.Use.ELEMENTS)
+                .collect(Collectors.groupingBy(
+                        Dependency::role,
+                        Collectors.flatMapping(
+                                each -> own.getOrDefault(each.table(), Set.of()).stream(), Collectors.toSet())));
+        for (Dependency each : all) {
+            Set<String> ofTable = spaces.computeIfAbsent(each.table(), table -> new TreeSet<>());
+            if (each.use() == Dependency.Use.SUBQUERY) {
+                ofTable.addAll(ofRoles.getOrDefault(each.role(), Set.of()));
+            }
+        }
+        return new DependencyGraph(
+                all.stream().filter(each -> cached.contains(each.role())).toList(), spaces, cascades(metadata));
+    }
+
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
+    private static List<Cascade> cascades(Metadata metadata) {
+        return metadata.collectTableMappings().stream()
+                .flatMap(table -> table.getForeignKeys().values().stream())
+                .filter(key -> key.getReferencedTable() != null
+                        && key.getOnDeleteAction() != null
+                        && key.getOnDeleteAction() != OnDeleteAction.NO_ACTION
+                        && key.getOnDeleteAction() != OnDeleteAction.RESTRICT)
+                .map(key -> new Cascade(
+                        Bindings.name(key.getReferencedTable()),
+                        new TableChange(
+                                Bindings.name(key.getTable()),
+                                key.getOnDeleteAction() == OnDeleteAction.CASCADE
+                                        ? MutationType.DELETE
+                                        : MutationType.UPDATE,
+                                null)))
+                .toList();
+    }
+
+    public Set<String> tables() {
+        return querySpaces.keySet();
+    }
+
+    public List<Dependency> dependenciesOn(String table) {
+        return dependencies.getOrDefault(table, List.of());
+    }
+
+    public Set<String> querySpacesOf(String table) {
+        return querySpaces.getOrDefault(table, Set.of());
+    }
+
+    /** Returns what the database changes, transitively, on a delete from a table: by the mapping's rules and those that it reported. */
+    public Set<TableChange> cascadesFrom(String table, List<Cascade> reported) {
+        Set<TableChange> effects = new LinkedHashSet<>();
+        Deque<String> parents = new ArrayDeque<>(List.of(table));
+        while (!parents.isEmpty()) {
+            String parent = parents.pop();
+            Stream.concat(mappedCascades.stream(), reported.stream()).forEach(cascade -> {
+                TableChange effect = cascade.effect();
+                if (cascade.parent().equals(parent) && effects.add(effect) && effect.type() == MutationType.DELETE) {
+                    parents.add(effect.table());
+                }
+            });
+        }
+        return effects;
+    }
+}

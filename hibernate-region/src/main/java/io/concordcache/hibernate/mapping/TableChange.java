@@ -1,0 +1,13 @@
+package io.concordcache.hibernate.mapping;
+
+import java.util.Set;
+import org.hibernate.sql.model.MutationType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a statement or a cascade does to one table. All names are {@linkplain SqlNames normalized}.
+ *
+ * @param columns the columns that are written, or null for any
+ */
+public record TableChange(
+        String table, MutationType type, @Nullable Set<String> columns) {}

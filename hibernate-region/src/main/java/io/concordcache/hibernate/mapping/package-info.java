@@ -1,0 +1,5 @@
+/** What follows from a session factory's mapping: which tables each cached role depends on, and how its values are tagged. Does no I/O. */
+@NullMarked
+package io.concordcache.hibernate.mapping;
+
+import org.jspecify.annotations.NullMarked;

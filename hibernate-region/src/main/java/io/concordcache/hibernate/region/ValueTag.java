@@ -1,0 +1,34 @@
+package io.concordcache.hibernate.region;
+
+import io.concordcache.hibernate.mapping.CacheMapping;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The tag of one role's values, computed when the mapping and the database are known. Thread-safe. */
+public final class ValueTag {
+    private final RegionContext context;
+    private final Function<CacheMapping, String> signature;
+    private volatile @Nullable Long tag;
+
+    public ValueTag(RegionContext context, Function<CacheMapping, String> signature) {
+        this.context = context;
+        this.signature = signature;
+    }
+
+    /** Returns whether values may be read and stored; once true, stays true. */
+    public boolean isAvailable() {
+        if (tag == null && !context.settings().invalidateOnly()) {
+            String database = context.database().identity();
+            if (database != null) {
+                tag = context.values().tag(signature.apply(context.mapping()), database);
+            }
+        }
+        return tag != null;
+    }
+
+    /** Returns the tag, which must be {@linkplain #isAvailable available}. */
+    public long get() {
+        return Objects.requireNonNull(tag);
+    }
+}

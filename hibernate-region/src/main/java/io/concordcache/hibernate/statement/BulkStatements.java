@@ -1,0 +1,70 @@
+package io.concordcache.hibernate.statement;
+
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.hibernate.query.results.ResultSetMapping;
+import org.hibernate.sql.exec.spi.JdbcOperationQuery;
+import org.hibernate.sql.exec.spi.JdbcOperationQueryMutation;
+
+/** Classifies HQL, criteria and native statements, and tells which tables they may change. */
+final class BulkStatements {
+    private static final Pattern TARGET = Pattern.compile(
+            "(?i)\\b(?:(?:insert|merge)\\s+into|delete\\s+from|(?<!\\b(?:for|key|do) )update)\\s+([^\\s(]+)");
+    private static final Pattern SELECT = Pattern.compile("(?i)\\s*\\(*\\s*select\\b");
+    private static final Pattern INSERT_OR_UPDATE = Pattern.compile("(?i)\\s*(?:insert\\s+into|update)\\b");
+
+    /** Looked up by name, because the declaring type differs between Hibernate versions. */
+    private static final ClassValue<Method> RESULT_MAPPING = new ClassValue<>() {
+        @Override
+        protected Method computeValue(Class<?> type) {
+            try {
+                return type.getMethod("getJdbcValuesMappingProducer");
+            } catch (NoSuchMethodException e) {
+                throw new IllegalStateException(type + " has no result mapping in this version of Hibernate", e);
+            }
+        }
+    };
+
+    private BulkStatements() {}
+
+    static boolean isNativeQuery(JdbcOperationQuery query) {
+        try {
+            return RESULT_MAPPING.get(query.getClass()).invoke(query) instanceof ResultSetMapping;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot get the result mapping of " + query.getSqlString(), e);
+        }
+    }
+
+    /** A query can write too: with {@code RETURNING}, or in the common table expressions of a multi-table statement. */
+    static boolean isWrite(JdbcOperationQuery statement) {
+        String sql = statement.getSqlString();
+        return statement instanceof JdbcOperationQueryMutation
+                || (!SELECT.matcher(sql).lookingAt() && TARGET.matcher(sql).find());
+    }
+
+    static boolean mayDelete(JdbcOperationQuery statement) {
+        String sql = statement.getSqlString();
+        return !INSERT_OR_UPDATE.matcher(sql).lookingAt() || sql.contains(";");
+    }
+
+    /** Returns the query spaces that the statement writes; empty if it may write any. */
+    static Set<String> writtenSpaces(JdbcOperationQuery statement) {
+        Set<String> known = Objects.requireNonNullElse(statement.getAffectedTableNames(), Set.of());
+        if (statement.getClass().getName().endsWith("Native")) { // its package differs between Hibernate versions
+            return known;
+        }
+        // Hibernate also lists the tables that the statement only reads.
+        Set<String> targets = TARGET.matcher(statement.getSqlString())
+                .results()
+                .map(match -> match.group(1))
+                .collect(Collectors.toSet());
+        if (!known.containsAll(targets) || targets.isEmpty()) {
+            return Stream.concat(known.stream(), targets.stream()).collect(Collectors.toSet());
+        }
+        return targets;
+    }
+}

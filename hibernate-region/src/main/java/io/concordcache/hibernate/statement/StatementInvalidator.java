@@ -1,0 +1,181 @@
+package io.concordcache.hibernate.statement;
+
+import io.concordcache.hibernate.access.DomainAccess;
+import io.concordcache.hibernate.database.DatabaseSchema;
+import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Dependency;
+import io.concordcache.hibernate.mapping.DependencyGraph;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.mapping.TableChange;
+import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.region.TimestampsRegionImpl;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.EventSource;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.sql.exec.spi.JdbcOperationQuery;
+import org.hibernate.sql.model.MutationOperationGroup;
+import org.hibernate.sql.model.MutationType;
+import org.jspecify.annotations.Nullable;
+
+/** Locks the entries and query spaces that a statement changes, before it runs. Thread-safe. */
+public final class StatementInvalidator implements ServiceDecorators.Listener {
+    private final RegionContext context;
+    private final Runnable onSchemaReset;
+    private final Map<String, String> normalizedNames = new ConcurrentHashMap<>();
+    private final Map<String, Set<TableChange>> cascades = new ConcurrentHashMap<>();
+
+    public StatementInvalidator(RegionContext context, Runnable onSchemaReset) {
+        this.context = context;
+        this.onSchemaReset = onSchemaReset;
+    }
+
+    @Override
+    public void afterSchemaReset() {
+        onSchemaReset.run();
+    }
+
+    @Override
+    public Runnable beforeMutation(
+            SharedSessionContractImplementor session, MutationOperationGroup operations, @Nullable Object instance) {
+        return TransactionSync.of(session).lockForStatement(() -> {
+            MutationType type = operations.getMutationType();
+            if (operations.getMutationTarget() instanceof EntityPersister persister) {
+                EntityWrite write = instance != null && persister.isInstance(instance)
+                        ? new EntityWrite(session, persister, type, instance)
+                        : null;
+                Set<String> columns = write == null ? null : write.columns(context.mapping());
+                tables(operations)
+                        .forEach(table -> lock(
+                                session, new TableChange(table, type, columns), persister.getRootEntityName(), write));
+            } else {
+                String role = operations.getMutationTarget().getRolePath();
+                Set<String> columns = context.mapping().joinColumns(role);
+                tables(operations)
+                        .forEach(table -> lock(
+                                session,
+                                new TableChange(table, columns == null ? type : MutationType.UPDATE, columns),
+                                role,
+                                null));
+            }
+        });
+    }
+
+    private Stream<String> tables(MutationOperationGroup operations) {
+        return IntStream.range(0, operations.getNumberOfOperations())
+                .mapToObj(operations::getOperation)
+                .filter(Objects::nonNull)
+                .map(operation -> normalizedNames.computeIfAbsent(
+                        operation.getTableDetails().getTableName(), SqlNames::normalize));
+    }
+
+    @Override
+    public Runnable beforeBulkStatement(SharedSessionContractImplementor session, JdbcOperationQuery statement) {
+        return TransactionSync.of(session).lockForStatement(() -> {
+            Set<String> spaces = BulkStatements.writtenSpaces(statement);
+            if (spaces.isEmpty()) {
+                anyChange().forEach(change -> lockReaders(session, change, null, null));
+            }
+            MutationType type = BulkStatements.mayDelete(statement) ? MutationType.DELETE : MutationType.UPDATE;
+            spaces.forEach(space -> lock(session, new TableChange(SqlNames.normalize(space), type, null), null, null));
+            lockSpaces(session, spaces);
+        });
+    }
+
+    @Override
+    public Runnable beforeQuery(SharedSessionContractImplementor session, JdbcOperationQuery query) {
+        TransactionSync transaction = TransactionSync.of(session);
+        boolean isNative = BulkStatements.isNativeQuery(query);
+        boolean remainsNative = isNative || transaction.isReadingNatively(); // a cursor delivers its rows later
+        transaction.setReadingNatively(isNative);
+        return () -> transaction.setReadingNatively(remainsNative);
+    }
+
+    private List<TableChange> anyChange() {
+        return context.mapping().graph().tables().stream()
+                .map(table -> new TableChange(table, MutationType.UPDATE, null))
+                .toList();
+    }
+
+    /** @param writer the name of the role through which Hibernate writes, or null */
+    private void lock(
+            SharedSessionContractImplementor session,
+            TableChange change,
+            @Nullable String writer,
+            @Nullable EntityWrite write) {
+        lockReaders(session, change, writer, write);
+        if (change.type() == MutationType.DELETE) {
+            cascadesFrom(change.table()).forEach(effect -> lockReaders(session, effect, null, null));
+        }
+    }
+
+    private Collection<TableChange> cascadesFrom(String table) {
+        DatabaseSchema schema = context.database().schema();
+        if (schema == null) {
+            return anyChange();
+        }
+        DependencyGraph graph = context.mapping().graph();
+        return graph.tables().contains(table)
+                ? cascades.computeIfAbsent(table, parent -> graph.cascadesFrom(parent, schema.cascades()))
+                : graph.cascadesFrom(table, schema.cascades());
+    }
+
+    private void lockReaders(
+            SharedSessionContractImplementor session,
+            TableChange change,
+            @Nullable String writer,
+            @Nullable EntityWrite write) {
+        DependencyGraph graph = context.mapping().graph();
+        lockSpaces(session, graph.querySpacesOf(change.table()));
+        for (Dependency dependency : graph.dependenciesOn(change.table())) {
+            TransactionSync.of(session).recordWrite();
+            if (dependency.isAffectedBy(change)
+                    && CacheMapping.access(session.getFactory(), dependency.role()) instanceof DomainAccess access) {
+                List<Object> keys = unreportedKeys(session, dependency, change, writer, write);
+                if (keys == null) {
+                    access.lockAll(session);
+                } else {
+                    keys.forEach(key -> access.lock(session, key));
+                }
+            }
+        }
+    }
+
+    /** Returns the changed keys that Hibernate may not lock itself, or null if any may have changed. */
+    private static @Nullable List<Object> unreportedKeys(
+            SharedSessionContractImplementor session,
+            Dependency dependency,
+            TableChange change,
+            @Nullable String writer,
+            @Nullable EntityWrite write) {
+        Role role = dependency.role();
+        if (!dependency.isPerEntry() || !role.name().equals(writer)) {
+            return write == null ? null : write.collectionKeys(dependency);
+        }
+        if (session instanceof EventSource) {
+            // A forced version increment has no instance, and Hibernate 6.6 does not report it.
+            return write == null && role.kind() == Role.Kind.ENTITY && change.type() == MutationType.UPDATE
+                    ? null
+                    : List.of();
+        }
+        if (write == null || role.kind() != Role.Kind.ENTITY) {
+            return null;
+        }
+        return change.type() == MutationType.INSERT ? List.of() : List.of(write.cacheKey());
+    }
+
+    private static void lockSpaces(SharedSessionContractImplementor session, Set<String> spaces) {
+        if (session.getFactory().getCache().getTimestampsCache().getRegion() instanceof TimestampsRegionImpl region) {
+            spaces.forEach(space -> region.lock(session, space));
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.concordcache.hibernate.differential;
+
+import jakarta.persistence.Entity;
+import jakarta.persistence.ManyToMany;
+import jakarta.persistence.OneToMany;
+import jakarta.persistence.OneToOne;
+import java.lang.reflect.Field;
+import java.lang.reflect.ParameterizedType;
+import java.math.BigDecimal;
+import java.time.DayOfWeek;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.hibernate.Hibernate;
+
+/** Creates, changes and prints any entity of a {@link Model} by reflection. */
+final class Attributes {
+    private static final Set<String> MANAGED = Set.of("id", "version", "tenant");
+
+    private Attributes() {}
+
+    static List<Field> fields(Class<?> type) {
+        return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                .filter(field -> !field.isSynthetic())
+                .sorted(Comparator.comparing(Field::getName))
+                .toList();
+    }
+
+    static List<Field> writableFields(Class<?> type) {
+        return fields(type).stream()
+                .filter(field -> !MANAGED.contains(field.getName()) && !isInverse(field))
+                .toList();
+    }
+
+    private static boolean isInverse(Field field) {
+        return Stream.of(field.getAnnotations())
+                .anyMatch(each -> (each instanceof OneToMany many
+                                && !many.mappedBy().isEmpty())
+                        || (each instanceof ManyToMany both && !both.mappedBy().isEmpty())
+                        || (each instanceof OneToOne one && !one.mappedBy().isEmpty()));
+    }
+
+    static boolean isEntity(Class<?> type) {
+        return type.isAnnotationPresent(Entity.class);
+    }
+
+    static boolean isPlural(Field field) {
+        return field.getGenericType() instanceof ParameterizedType;
+    }
+
+    static Object id(Class<?> type, int number) {
+        if (type == AttributeEntities.Seat.class) {
+            return new AttributeEntities.SeatId(number / 2, number % 2);
+        }
+        return (long) number;
+    }
+
+    /** Returns a new entity with empty collections. The finder looks up the targets of its associations. */
+    static Object create(Step step, BiFunction<Class<?>, Object, Object> finder) throws ReflectiveOperationException {
+        Object entity = step.type().getDeclaredConstructor().newInstance();
+        List<Field> writable = writableFields(step.type());
+        for (Field field : fields(step.type())) {
+            if (field.getName().equals("id")) {
+                field.set(entity, step.key());
+            } else if (writable.contains(field) && !isPlural(field)) {
+                change(entity, field, step.value(), finder);
+            }
+        }
+        return entity;
+    }
+
+    /** Sets an attribute, or adds or removes one element of a collection. */
+    @SuppressWarnings("unchecked")
+    static void change(Object entity, Field field, int number, BiFunction<Class<?>, Object, Object> finder)
+            throws ReflectiveOperationException {
+        if (!(field.getGenericType() instanceof ParameterizedType plural)) {
+            boolean isNull = number == 0
+                    && !field.getType().isPrimitive()
+                    && !field.getName().equals("code");
+            field.set(entity, isNull ? null : value(field.getType(), number, finder));
+            return;
+        }
+        Object element = value((Class<?>) plural.getActualTypeArguments()[0], number, finder);
+        if (field.get(entity) instanceof Map<?, ?> map) {
+            ((Map<Object, Object>) map).compute(element, (key, old) -> old == null ? number : null);
+        } else if (element != null && field.get(entity) instanceof Collection<?> all && !all.remove(element)) {
+            ((Collection<Object>) all).add(element);
+        }
+    }
+
+    static Object value(Class<?> type, int number, BiFunction<Class<?>, Object, Object> finder) {
+        return switch (type.getSimpleName()) {
+            case "int", "Integer" -> number;
+            case "Long" -> (long) number;
+            case "boolean" -> number % 2 == 0;
+            case "String" -> "v" + number;
+            case "BigDecimal" -> BigDecimal.valueOf(12_345, number - 1);
+            case "Instant" -> Instant.ofEpochSecond(1_700_000_000, number * 500L);
+            case "DayOfWeek" -> DayOfWeek.of(number + 1);
+            case "Address" -> new AttributeEntities.Address("v" + number, number);
+            default -> finder.apply(type, id(type, number % Step.IDS));
+        };
+    }
+
+    /** Prints a value, and follows associations to the given depth. */
+    static String print(Object proxy, int depth) {
+        Object value = Hibernate.unproxy(proxy);
+        if (value instanceof Object[] tuple) {
+            return print(Arrays.asList(tuple), depth);
+        }
+        if (value instanceof Map<?, ?> map) {
+            return map.entrySet().stream()
+                    .map(each -> each.getKey() + "=" + print(each.getValue(), depth))
+                    .sorted()
+                    .toList()
+                    .toString();
+        }
+        if (value instanceof Collection<?> all) {
+            Stream<String> elements = all.stream().map(each -> print(each, depth));
+            return (all instanceof List || all instanceof SortedSet ? elements : elements.sorted())
+                    .toList()
+                    .toString();
+        }
+        if (value == null || !isEntity(value.getClass())) {
+            return String.valueOf(value);
+        }
+        return fields(value.getClass()).stream()
+                .filter(field -> depth > 0 || !(isPlural(field) || isEntity(field.getType())))
+                .map(field -> field.getName() + "=" + print(read(field, value), depth - 1))
+                .collect(Collectors.joining(" ", value.getClass().getSimpleName() + "(", ")"));
+    }
+
+    private static Object read(Field field, Object entity) {
+        try {
+            Object value = field.get(entity);
+            // A bag has no order, although Hibernate implements it as a list.
+            return field.getType() == Collection.class ? new ArrayDeque<>((Collection<?>) value) : value;
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

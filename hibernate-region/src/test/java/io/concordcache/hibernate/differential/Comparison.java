@@ -1,0 +1,189 @@
+package io.concordcache.hibernate.differential;
+
+import io.concordcache.hibernate.Databases;
+import io.concordcache.raft.store.CacheStore;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.hibernate.SessionFactory;
+import org.hibernate.stat.Statistics;
+
+/** Runs the same transactions on two databases: without a cache, and through two session factories that share one. */
+final class Comparison implements AutoCloseable {
+    static final int ROUND_TRANSACTIONS = 100;
+
+    private final Model model;
+    private final String referenceUrl;
+    private final String cachedUrl;
+    private final SessionFactory reference;
+    private final List<SessionFactory> nodes;
+    private long failedTransactions;
+
+    /**
+     * @param databases creates an empty database and returns its URL
+     * @param stores the store of each of the two nodes
+     */
+    Comparison(Model model, Supplier<String> databases, List<? extends CacheStore> stores, Map<String, ?> settings) {
+        this.model = model;
+        referenceUrl = databases.get();
+        cachedUrl = databases.get();
+        reference = open(
+                referenceUrl,
+                "create-only",
+                settings,
+                Map.of("hibernate.cache.use_second_level_cache", "false", "hibernate.cache.use_query_cache", "false"));
+        String prefix = UUID.randomUUID().toString();
+        nodes = IntStream.range(0, 2)
+                .mapToObj(node -> open(
+                        cachedUrl,
+                        node == 0 ? "create-only" : "none",
+                        settings,
+                        Map.of(
+                                "hibernate.cache.concord.store",
+                                stores.get(node),
+                                "hibernate.cache.region_prefix",
+                                prefix)))
+                .toList();
+    }
+
+    private SessionFactory open(String url, String schemaAction, Map<String, ?> common, Map<String, ?> own) {
+        Map<String, Object> settings = new HashMap<>(common);
+        settings.putAll(own);
+        settings.put("hibernate.connection.url", url);
+        settings.put("hibernate.hbm2ddl.auto", schemaAction);
+        return new Databases().open(settings, model.entities().toArray(Class<?>[]::new));
+    }
+
+    List<SessionFactory> nodes() {
+        return nodes;
+    }
+
+    /** Runs one round for each seed, and describes the first difference by the fewest steps that show it. */
+    Optional<String> findDifference(long firstSeed, long rounds) {
+        for (long seed = firstSeed; seed < firstSeed + rounds; seed++) {
+            Random random = new Random(new SplittableRandom(seed).nextLong());
+            Difference found = replay(Stream.generate(() -> Script.random(model, random))
+                    .limit(ROUND_TRANSACTIONS)
+                    .toList());
+            if (found != null) {
+                return Optional.of(model + ", seed " + seed + ":\n" + shrink(found));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private record Difference(List<Script> scripts, List<String> expected, List<String> actual) {
+        @Override
+        public String toString() {
+            return scripts.stream().map(each -> "  " + each + "\n").collect(Collectors.joining())
+                    + "  without a cache: " + expected + "\n  with the cache:  " + actual;
+        }
+    }
+
+    /** Starts from empty tables; returns null if there is no difference. */
+    private Difference replay(List<Script> scripts) {
+        reference.getSchemaManager().truncateMappedObjects();
+        nodes.get(0).getSchemaManager().truncateMappedObjects();
+        for (int i = 0; i < scripts.size(); i++) {
+            Script script = scripts.get(i);
+            List<String> expected = ScriptRunner.run(reference, script);
+            List<String> actual = ScriptRunner.run(nodes.get(script.node()), script);
+            if (!actual.equals(expected)) {
+                return new Difference(scripts.subList(0, i + 1), expected, actual);
+            }
+            failedTransactions += expected.stream()
+                    .filter(result -> result.startsWith(ScriptRunner.FAILED))
+                    .count();
+        }
+        Difference rows = new Difference(scripts, rows(referenceUrl), rows(cachedUrl));
+        return rows.actual.equals(rows.expected) ? null : rows;
+    }
+
+    /** Removes ever shorter runs of transactions, and then single steps, while a difference remains. */
+    private Difference shrink(Difference found) {
+        Difference least = found;
+        for (int length = found.scripts.size() / 2; length > 0; length /= 2) {
+            for (int end = least.scripts.size() - 1;
+                    end >= length;
+                    end = Math.min(end - length, least.scripts.size())) {
+                List<Script> fewer = new ArrayList<>(least.scripts);
+                fewer.subList(end - length, end).clear();
+                least = Objects.requireNonNullElse(replay(fewer), least);
+            }
+        }
+        for (int i = 0; i < least.scripts.size(); i++) {
+            for (int step = least.scripts.get(i).steps().size() - 1; step >= 0 && i < least.scripts.size(); step--) {
+                List<Script> fewer = new ArrayList<>(least.scripts);
+                fewer.set(i, fewer.get(i).withoutStep(step));
+                least = Objects.requireNonNullElse(replay(fewer), least);
+            }
+        }
+        return least.scripts.equals(found.scripts) ? least : shrink(least);
+    }
+
+    private static List<String> rows(String url) {
+        List<String> all = new ArrayList<>();
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement();
+                ResultSet tables =
+                        connection.getMetaData().getTables(null, connection.getSchema(), "%", new String[] {"TABLE"})) {
+            while (tables.next()) {
+                String table = tables.getString("TABLE_NAME");
+                try (ResultSet rows = statement.executeQuery("select * from " + table)) {
+                    while (rows.next()) {
+                        StringBuilder row = new StringBuilder(table);
+                        for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+                            row.append(' ').append(rows.getString(i));
+                        }
+                        all.add(row.toString());
+                    }
+                }
+            }
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+        Collections.sort(all);
+        return all;
+    }
+
+    /** Returns the share of entity and collection lookups that hit. Lookups of rows that do not exist are misses. */
+    double hitRatio() {
+        long hits = sum(Statistics::getSecondLevelCacheHitCount);
+        return (double) hits / (hits + sum(Statistics::getSecondLevelCacheMissCount));
+    }
+
+    long sum(ToLongFunction<Statistics> counter) {
+        return nodes.stream()
+                .map(SessionFactory::getStatistics)
+                .mapToLong(counter)
+                .sum();
+    }
+
+    /** Returns how many transactions failed alike on both sides, for example on a constraint. */
+    long failedTransactions() {
+        return failedTransactions;
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(SessionFactory::close);
+        reference.close();
+    }
+}

@@ -1,0 +1,121 @@
+package io.concordcache.hibernate.differential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.hibernate.database.DatabaseProbe;
+import io.concordcache.hibernate.database.DatabaseSchema;
+import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Dependency;
+import io.concordcache.hibernate.mapping.DependencyGraph;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.raft.local.LocalStore;
+import java.lang.reflect.Field;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.hibernate.SessionFactory;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Makes the cache forget one thing about the mapping at a time. The comparison must notice, and shrink its finding. */
+@Tag("slow")
+class DifferentialCanaryTest {
+    enum Canary {
+        OTHER_ENTITY_ON_THE_TABLE(Model.SHARED_TABLE),
+        INVERSE_MANY_TO_MANY(Model.MANY_TO_MANY),
+        INVERSE_ONE_TO_MANY(Model.ONE_TO_MANY),
+        HIDDEN_TARGETS(Model.DELETED_TARGETS),
+        SUBQUERIES(Model.FORMULAS),
+        CASCADES(Model.CASCADES),
+        SCHEMA_CASCADES(Model.SCHEMA_CASCADE),
+        QUERY_SPACES(Model.FORMULAS),
+        SHARED_BY_TENANTS(Model.TENANTS),
+        WRITTEN_STATE(Model.ALTERED_VALUES),
+        NATIVE_LOADS(Model.RESTRICTIONS);
+
+        private final Model model;
+
+        Canary(Model model) {
+            this.model = model;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theComparisonDetectsAMissingRule(Canary canary) throws ReflectiveOperationException {
+        try (LocalStore store = new LocalStore(System::currentTimeMillis);
+                Comparison comparison = new Comparison(
+                        canary.model, () -> "jdbc:h2:mem:" + UUID.randomUUID(), List.of(store, store), Map.of())) {
+            for (SessionFactory node : comparison.nodes()) {
+                disable(
+                        canary,
+                        ((BaseRegion) node.unwrap(SessionFactoryImplementor.class)
+                                        .getCache()
+                                        .getTimestampsCache()
+                                        .getRegion())
+                                .context());
+            }
+
+            assertThat(comparison.findDifference(0, 200))
+                    .hasValueSatisfying(report -> assertThat(report.lines()).hasSizeLessThan(15));
+        }
+    }
+
+    @SuppressWarnings("unchecked")
+    private static void disable(Canary canary, RegionContext context) throws ReflectiveOperationException {
+        CacheMapping mapping = context.mapping();
+        DependencyGraph graph = mapping.graph();
+        switch (canary) {
+            case OTHER_ENTITY_ON_THE_TABLE -> forget(graph, Dependency.Use.PRIMARY_ROW);
+            case INVERSE_MANY_TO_MANY -> forget(graph, Dependency.Use.OWNED_ROWS);
+            case INVERSE_ONE_TO_MANY -> forget(graph, Dependency.Use.ELEMENTS);
+            case HIDDEN_TARGETS -> forget(graph, Dependency.Use.TARGETS);
+            case SUBQUERIES -> forget(graph, Dependency.Use.SUBQUERY);
+            case CASCADES, SCHEMA_CASCADES -> {
+                field(graph, "mappedCascades").set(graph, List.of());
+                DatabaseProbe database = context.database();
+                field(database, "schema")
+                        .set(
+                                database,
+                                new DatabaseSchema(List.of(), database.schema().columns()));
+            }
+            case QUERY_SPACES -> graph.querySpacesOf("charge").remove("Invoice");
+            case SHARED_BY_TENANTS ->
+                ((Set<Role>) field(mapping, "perTenant").get(mapping))
+                        .add(new Role(Role.Kind.ENTITY, VisibilityEntities.Tariff.class.getName()));
+            case WRITTEN_STATE ->
+                ((Map<String, CacheMapping.EntityColumns>)
+                                field(mapping, "entities").get(mapping))
+                        .replaceAll((name, old) -> new CacheMapping.EntityColumns(
+                                old.ofAttributes(),
+                                old.inserted(),
+                                old.generated(),
+                                (state, types) -> true,
+                                (state, types) -> true));
+            case NATIVE_LOADS ->
+                field(mapping, "customLoaders").set(mapping, Set.of(VisibilityEntities.Offer.class.getName()));
+        }
+    }
+
+    private static void forget(DependencyGraph graph, Dependency.Use use) throws ReflectiveOperationException {
+        field(graph, "dependencies")
+                .set(
+                        graph,
+                        graph.tables().stream()
+                                .flatMap(table -> graph.dependenciesOn(table).stream())
+                                .filter(each -> each.use() != use)
+                                .collect(Collectors.groupingBy(Dependency::table)));
+    }
+
+    private static Field field(Object owner, String name) throws NoSuchFieldException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+}

@@ -1,0 +1,83 @@
+package io.concordcache.hibernate.differential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.store.CacheStore;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.logging.Level;
+import org.hibernate.stat.Statistics;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** With the cache, an application gets the same answers and stores the same rows as without it. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class DifferentialContract {
+    /** Hibernate logs each constraint violation. */
+    private static final java.util.logging.Logger HIBERNATE = java.util.logging.Logger.getLogger("org.hibernate");
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private List<? extends CacheStore> stores;
+
+    /** Starts the stores of the two nodes. */
+    abstract List<? extends CacheStore> startStores() throws Exception;
+
+    String createDatabase() {
+        return "jdbc:h2:mem:" + UUID.randomUUID();
+    }
+
+    Map<String, ?> settings() {
+        return Map.of();
+    }
+
+    final <T extends AutoCloseable> T closeLater(T resource) {
+        opened.push(resource);
+        return resource;
+    }
+
+    @BeforeAll
+    void start() throws Exception {
+        Level level = HIBERNATE.getLevel();
+        closeLater(() -> HIBERNATE.setLevel(level));
+        HIBERNATE.setLevel(Level.OFF);
+        stores = startStores();
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        while (!opened.isEmpty()) {
+            opened.pop().close();
+        }
+    }
+
+    /** Each subclass takes other seeds. */
+    @ParameterizedTest
+    @EnumSource
+    void theCacheChangesNoAnswer(Model model) {
+        long rounds = Long.getLong("differential.rounds", 2);
+        long firstSeed =
+                Long.getLong("differential.first", getClass().getSimpleName().hashCode() & 0xfffff);
+        long transactions = rounds * Comparison.ROUND_TRANSACTIONS;
+        try (Comparison comparison = new Comparison(model, this::createDatabase, stores, settings())) {
+            assertThat(comparison.findDifference(firstSeed, rounds)).isEmpty();
+
+            System.out.printf(
+                    Locale.ROOT,
+                    "%s: %d transactions, %d failed alike, hit ratio %.2f, %d query hits%n",
+                    model,
+                    transactions,
+                    comparison.failedTransactions(),
+                    comparison.hitRatio(),
+                    comparison.sum(Statistics::getQueryCacheHitCount));
+            assertThat(comparison.hitRatio()).isGreaterThan(0.1);
+            assertThat(comparison.failedTransactions()).isLessThan(transactions / 4);
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.concordcache.hibernate.differential;
+
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.store.CacheStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow")
+class MemberDifferentialTest extends DifferentialContract {
+    @Override
+    List<? extends CacheStore> startStores() throws IOException {
+        LocalCluster cluster = closeLater(LocalCluster.start(3));
+        return List.of(cluster.store(cluster.leader()), cluster.follower());
+    }
+
+    @Override
+    Map<String, ?> settings() {
+        return Map.of("hibernate.cache.use_structured_entries", "true", "hibernate.default_batch_fetch_size", "4");
+    }
+}

@@ -1,0 +1,14 @@
+package io.concordcache.hibernate.differential;
+
+import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.CacheStore;
+import java.util.Collections;
+import java.util.List;
+
+class SingleNodeDifferentialTest extends DifferentialContract {
+    @Override
+    List<? extends CacheStore> startStores() {
+        return Collections.nCopies(2, closeLater(MemberStore.start(MemberSettings.memory())));
+    }
+}
