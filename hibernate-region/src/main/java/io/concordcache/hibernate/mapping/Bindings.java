@@ -107,6 +107,7 @@ final class Bindings {
         return query == null ? "" : query.getSqlQueryString();
     }
 
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
     private static @Nullable String softDeleteColumn(SoftDeletable owner) {
         Column column = owner.getSoftDeleteColumn();
         return column == null ? null : column.getName();

@@ -78,14 +78,6 @@ final class EntityWrite {
         CollectionPersister collection = session.getFactory()
                 .getMappingMetamodel()
                 .getCollectionDescriptor(dependency.role().name());
-        if (!(collection
-                .getAttributeMapping()
-                .getElementDescriptor()
-                .getJavaType()
-                .getJavaTypeClass()
-                .isInstance(entity))) {
-            return null;
-        }
         List<Object> keys = new ArrayList<>();
         for (Object owner :
                 Arrays.asList(before == null ? null : before[index], persister.getValues(entity)[index])) {

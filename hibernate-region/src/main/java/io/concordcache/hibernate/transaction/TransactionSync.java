@@ -14,7 +14,6 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -40,10 +39,6 @@ import org.jspecify.annotations.Nullable;
  * these acquire each lock immediately.
  */
 public final class TransactionSync implements CacheTransactionSynchronization {
-    private record LockTarget(RegionHandle region, Bytes key) {}
-
-    private record StatementLocks(List<LockTarget> places, Set<RegionHandle> regions) {}
-
     private final SharedSessionContractImplementor session;
     private final StoreConnection store;
     private final Map<LockTarget, Optional<Bytes>> items = new LinkedHashMap<>();
@@ -77,7 +72,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     private boolean hasWritten;
 
     /** Set while {@link #lockForStatement} collects locks. */
-    private @Nullable StatementLocks collected;
+    private @Nullable LockRequest collected;
 
     private boolean isReadingNatively;
     private boolean isRegistered;
@@ -127,29 +122,29 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     public void transactionCompleting() {
         defersLocks = false; // later changes miss the batch and must lock immediately
         if (hasWritten && hasChanged()) {
-            lockOrProceed(targets(), wholeRegions);
+            lockOrProceed(allLocks());
         } else if (hasChanged()) {
             lockIfAvailable();
         }
     }
 
-    private List<LockTarget> targets() {
+    private LockRequest allLocks() {
         List<LockTarget> places = new ArrayList<>(items.keySet());
         places.addAll(spaces);
-        return places;
+        return new LockRequest(places, wholeRegions);
     }
 
     /** Locks for a transaction that has changed nothing, and therefore commits in any case. */
     private void lockIfAvailable() {
         LockId id = store.newLockId();
         try {
-            acquire(id, targets(), wholeRegions);
+            acquire(id, allLocks());
             lock = id;
         } catch (StoreException e) {
             if (!(e instanceof StoreUnavailableException)) {
                 store.abandon(id);
             }
-            store.clearLater(regions(targets(), wholeRegions)); // a refresh may follow a change outside Hibernate
+            store.clearLater(allLocks().regions()); // a refresh may follow a change outside Hibernate
             complete(false);
         }
     }
@@ -163,8 +158,10 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         isReadingNatively = value;
     }
 
+    /** Records a write of cached data, also one that needs no lock: the session must not cache its uncommitted inserts. */
     public void recordWrite() {
         hasWritten = true;
+        shared().addWriter(this);
     }
 
     /**
@@ -178,19 +175,21 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             return () -> {};
         }
         boolean wasIdle = !hasChanged();
-        StatementLocks locks = new StatementLocks(new ArrayList<>(), new LinkedHashSet<>());
+        LockRequest locks = new LockRequest(new ArrayList<>(), new LinkedHashSet<>());
         collected = locks;
         try {
             locking.run();
-            if (!locks.places.isEmpty() || !locks.regions.isEmpty()) {
-                lockOrProceed(locks.places, locks.regions);
+            if (!locks.keys().isEmpty() || !locks.wholeRegions().isEmpty()) {
+                lockOrProceed(locks);
+            }
+            if (hasWritten) {
                 registerForCompletion();
             }
         } catch (RuntimeException e) {
             revert(() -> {
-                locks.places.forEach(items::remove);
-                locks.places.forEach(spaces::remove);
-                wholeRegions.removeAll(locks.regions);
+                locks.keys().forEach(items::remove);
+                locks.keys().forEach(spaces::remove);
+                wholeRegions.removeAll(locks.wholeRegions());
             });
             throw e;
         } finally {
@@ -283,10 +282,10 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             return;
         }
         if (collected != null) {
-            collected.regions.add(region);
+            collected.wholeRegions().add(region);
         } else {
             try {
-                lockOrProceed(List.of(), Set.of(region));
+                lockOrProceed(new LockRequest(List.of(), Set.of(region)));
             } catch (CacheException e) {
                 revert(() -> wholeRegions.remove(region));
                 throw e;
@@ -314,8 +313,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     public void lockSpace(RegionHandle timestamps, Bytes space) {
         LockTarget place = new LockTarget(timestamps, space);
-        hasWritten = true;
-        shared().addWriter(this);
+        recordWrite();
         if (spaces.add(place) && !defersLocks) {
             lockNow(place);
         }
@@ -323,11 +321,11 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     private void lockNow(LockTarget place) {
         if (collected != null) {
-            collected.places.add(place);
+            collected.keys().add(place);
             return;
         }
         try {
-            lockOrProceed(List.of(place), Set.of());
+            lockOrProceed(new LockRequest(List.of(place), Set.of()));
         } catch (CacheException e) {
             revert(() -> {
                 items.remove(place);
@@ -344,7 +342,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     /** Reverts a rejected change, so that the session requests the lock again if it retries. */
     private void revert(Runnable removal) {
         removal.run();
-        if (!hasChanged()) {
+        if (!hasChanged() && !isRegistered) {
             shared().removeWriter(this);
         }
     }
@@ -389,16 +387,16 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         }
     }
 
-    private void lockOrProceed(Collection<LockTarget> places, Set<RegionHandle> all) {
+    private void lockOrProceed(LockRequest request) {
         if (unlocked != null) {
-            proceedUnlocked(places, all);
+            proceedUnlocked(request);
             return;
         }
         boolean isFirst = lock == null;
         LockId id = lock == null ? store.newLockId() : lock;
         lock = id;
         try {
-            acquire(id, places, all);
+            acquire(id, request);
         } catch (StoreException e) {
             if (isFirst) {
                 lock = null;
@@ -409,92 +407,37 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             }
             store.checkMayCommitUnlocked(e);
             // Abandoning the lock also gives up all the keys that it already held.
-            proceedUnlocked(targets(), wholeRegions);
+            proceedUnlocked(allLocks());
             if (!isFirst) {
                 store.abandon(id);
             }
         }
     }
 
-    private void acquire(LockId id, Collection<LockTarget> places, Set<RegionHandle> all) {
-        StoreConnection.LockResult locked = tryLock(id, places, all);
-        if (locked == StoreConnection.LockResult.NO_REGION) {
-            regions(places, all).forEach(RegionHandle::reopen);
-            locked = tryLock(id, places, all);
-        }
-        switch (locked) {
-            case YES -> {}
-            case NO_REGION ->
-                throw new CacheException(
-                        "a region was destroyed while this transaction was writing to it; retry the transaction");
-            case TOO_LARGE ->
-                throw new CacheException("this transaction's changes are too large for one soft lock, in the regions "
-                        + regions(places, all).stream()
-                                .map(RegionHandle::getName)
-                                .toList());
-        }
+    private void acquire(LockId id, LockRequest request) {
+        wholeRegions.addAll(request.acquire(
+                store, id, session.getFactory().getCache().getRegionFactory().getTimeout()));
     }
 
-    private StoreConnection.LockResult tryLock(LockId id, Collection<LockTarget> places, Set<RegionHandle> all) {
-        StoreConnection.LockResult locked = store.lock(command(id, places, all));
-        return locked == StoreConnection.LockResult.TOO_LARGE
-                ? lockWholeRegions(id, places, regions(places, all))
-                : locked;
-    }
-
-    /**
-     * Locks whole regions instead of keys that are too large or too many. Query spaces are few, and keep their own
-     * locks.
-     */
-    private StoreConnection.LockResult lockWholeRegions(
-            LockId id, Collection<LockTarget> places, Set<RegionHandle> regions) {
-        Set<RegionHandle> all = new LinkedHashSet<>(regions);
-        all.removeIf(RegionHandle::isTimestamps);
-        wholeRegions.addAll(all);
-        List<LockTarget> tables =
-                places.stream().filter(place -> place.region.isTimestamps()).toList();
-        return store.lock(command(id, tables, all));
-    }
-
-    private static Set<RegionHandle> regions(Collection<LockTarget> places, Set<RegionHandle> all) {
-        Set<RegionHandle> regions = new LinkedHashSet<>(all);
-        places.forEach(place -> regions.add(place.region));
-        return regions;
-    }
-
-    private void proceedUnlocked(Collection<LockTarget> places, Set<RegionHandle> all) {
+    private void proceedUnlocked(LockRequest request) {
         Outbox outbox = store.outbox();
         if (outbox != null) {
-            writeTo(outbox, places, all);
+            writeTo(outbox, request);
         }
         if (unlocked == null) {
             unlocked = store.beginUnlockedWrite();
         }
-        unlocked.addRegions(regions(places, all));
+        unlocked.addRegions(request.regions());
     }
 
-    private void writeTo(Outbox outbox, Collection<LockTarget> places, Set<RegionHandle> all) {
+    private void writeTo(Outbox outbox, LockRequest request) {
         if (!session.isTransactionInProgress()) {
             throw new CacheException(
                     "the second-level cache did not acknowledge this change, and the outbox cannot record it without a"
                             + " transaction; retry in a transaction (setting " + RegionSettings.PREFIX
                             + "on-unavailable)");
         }
-        List<Outbox.Item> changed = new ArrayList<>();
-        places.forEach(
-                place -> changed.add(new Outbox.Item(place.region.cacheName(), place.key, spaces.contains(place))));
-        all.forEach(region -> changed.add(new Outbox.Item(region.cacheName(), null, false)));
-        outbox.write(session, changed);
-    }
-
-    private Command.SoftLock command(LockId id, Collection<LockTarget> places, Set<RegionHandle> all) {
-        List<Slot> slots = new ArrayList<>(places.size());
-        places.forEach(place -> slots.add(place.region.slot(place.key)));
-        return new Command.SoftLock(
-                id,
-                session.getFactory().getCache().getRegionFactory().getTimeout(),
-                slots,
-                all.stream().map(RegionHandle::cacheId).toList());
+        outbox.write(session, request.toOutboxItems());
     }
 
     /** Arranges to release the locks when a transaction that this session does not own completes. */
@@ -525,10 +468,10 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             List<StoreConnection.WrittenValue> written = new ArrayList<>();
             if (successful) {
                 items.forEach((place, value) -> {
-                    if (value.isPresent() && place.region.isOpen() && !wholeRegions.contains(place.region)) {
-                        Slot slot = place.region.slot(place.key);
+                    if (value.isPresent() && place.region().isOpen() && !wholeRegions.contains(place.region())) {
+                        Slot slot = place.region().slot(place.key());
                         written.add(
-                                new StoreConnection.WrittenValue(place.region, new Command.Fill(slot, value.get())));
+                                new StoreConnection.WrittenValue(place.region(), new Command.Fill(slot, value.get())));
                     }
                 });
             }
@@ -536,10 +479,10 @@ public final class TransactionSync implements CacheTransactionSynchronization {
                     lock,
                     written,
                     spaces.stream()
-                            .filter(place -> place.region.isOpen())
-                            .map(place -> place.region.slot(place.key))
+                            .filter(place -> place.region().isOpen())
+                            .map(place -> place.region().slot(place.key()))
                             .toList(),
-                    regions(targets(), wholeRegions));
+                    allLocks().regions());
         }
         if (unlocked != null) {
             unlocked.complete();
