@@ -17,7 +17,6 @@ import java.util.Map;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
-import org.hibernate.Version;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -264,8 +263,6 @@ class JtaTest {
             session.update(item);
         }
         manager.commit();
-        if (!Version.getVersionString().startsWith("6.")) { // Hibernate 6 bypasses the cache
-            assertAllNodesRead("new");
-        }
+        assertAllNodesRead("new");
     }
 }

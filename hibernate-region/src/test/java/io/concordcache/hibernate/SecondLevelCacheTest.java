@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,7 +17,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
-import org.hibernate.Version;
 import org.hibernate.stat.CacheRegionStatistics;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.AfterEach;
@@ -226,20 +226,17 @@ class SecondLevelCacheTest {
         await().untilAsserted(() -> assertThat(selects(b, () -> nameOf(b, 1))).isZero());
     }
 
-    /** Before Hibernate 7, a stateless session bypasses the cache, as its user guide says, so cached entries remain. */
     @Test
-    void statelessSessionsChangeTheCacheTooSinceHibernate7() {
-        boolean passesBy = Version.getVersionString().startsWith("6.");
+    void statelessSessionsChangeTheCacheToo() {
         a.inStatelessTransaction(session -> {
             Item item = session.get(Item.class, 2L);
             item.name = "stateless";
             session.update(item);
         });
-        assertThat(nameOf(b, 2)).isEqualTo(passesBy ? "two" : "stateless");
-        if (!passesBy) {
-            rename(a, 2, "two");
-            statelessSessionsChangeEverything();
-        }
+        assertThat(nameOf(b, 2)).isEqualTo("stateless");
+
+        rename(a, 2, "two");
+        statelessSessionsChangeEverything();
     }
 
     private void statelessSessionsChangeEverything() {

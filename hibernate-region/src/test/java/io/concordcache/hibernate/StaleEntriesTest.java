@@ -1,7 +1,6 @@
 package io.concordcache.hibernate;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
@@ -12,8 +11,6 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
-import org.hibernate.StatelessSession;
-import org.hibernate.Version;
 import org.hibernate.query.NativeQuery;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -162,14 +159,9 @@ class StaleEntriesTest {
         assertThat(notes()).isEmpty();
     }
 
-    private void writeStateless(Consumer<StatelessSession> work) {
-        assumeFalse(Version.getVersionString().startsWith("6."));
-        factory.inStatelessTransaction(work);
-    }
-
     @Test
     void aNaturalIdThatAStatelessSessionChangesIsGone() {
-        writeStateless(session -> {
+        factory.inStatelessTransaction(session -> {
             Order order = session.get(Order.class, 1L);
             order.number = "B-1";
             session.update(order);
@@ -180,7 +172,7 @@ class StaleEntriesTest {
 
     @Test
     void theNaturalIdIsGoneAfterAStatelessDelete() {
-        writeStateless(session -> {
+        factory.inStatelessTransaction(session -> {
             Order order = session.get(Order.class, 1L);
             session.fetch(order.notes);
             session.delete(order);
@@ -191,7 +183,7 @@ class StaleEntriesTest {
 
     @Test
     void aNaturalIdThatAStatelessSessionUpsertsIsGone() {
-        writeStateless(session -> session.upsert(new Order(1, "B-1")));
+        factory.inStatelessTransaction(session -> session.upsert(new Order(1, "B-1")));
         assertThat(idOf("A-1")).isNull();
     }
 }

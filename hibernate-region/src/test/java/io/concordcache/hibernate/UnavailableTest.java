@@ -22,7 +22,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.hibernate.SessionFactory;
-import org.hibernate.Version;
 import org.hibernate.cache.CacheException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -142,8 +141,6 @@ class UnavailableTest {
             Map.of("hibernate.cache.concord.on-unavailable", "outbox", "hibernate.cache.concord.outbox-poll", "50ms");
 
     /** Stateless sessions bypass the cache before Hibernate 7. */
-    private static final boolean STATELESS_PASS_BY = Version.getVersionString().startsWith("6.");
-
     private static int count(SessionFactory factory, String name) {
         return factory.fromSession(session -> session.createSelectionQuery("from Item where name = :name", Item.class)
                 .setParameter("name", name)
@@ -193,7 +190,7 @@ class UnavailableTest {
             item.name = "new";
             session.update(item);
         });
-        await().atMost(20, TimeUnit.SECONDS).until(() -> name(other).equals(STATELESS_PASS_BY ? "old" : "new"));
+        await().atMost(20, TimeUnit.SECONDS).until(() -> name(other).equals("new"));
     }
 
     @Test
@@ -260,9 +257,7 @@ class UnavailableTest {
         behind.inStatelessSession(session -> {
             Item item = session.get(Item.class, 1L);
             item.name = "new";
-            if (!STATELESS_PASS_BY) {
-                assertThatThrownBy(() -> session.update(item)).hasStackTraceContaining("in a transaction");
-            }
+            assertThatThrownBy(() -> session.update(item)).hasStackTraceContaining("in a transaction");
         });
         assertThat(name(other)).isEqualTo("old");
     }
