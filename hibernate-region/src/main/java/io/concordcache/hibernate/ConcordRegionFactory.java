@@ -133,6 +133,15 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
     }
 
     void integrate(Metadata metadata, SessionFactoryImplementor factory) {
+        SessionFactoryImplementor other = sessionFactory;
+        if (other != null && other.isOpen()) {
+            other.getMappingMetamodel().forEachEntityDescriptor(entity -> {
+                if (metadata.getEntityBinding(entity.getEntityName()) == null) {
+                    throw new CacheException(
+                            "session factories with different entities cannot share a region factory; give each its own service registry");
+                }
+            });
+        }
         sessionFactory = factory;
         mapping = new LazyMapping(metadata, factory, settings());
         injectServices(factory.getServiceRegistry());
@@ -207,7 +216,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
      */
     void completeStartup(SessionFactoryImplementor factory) {
         settings().checkTables(context.mapping().graph().tables());
-        context.mapping().warnings().forEach(LOG::warn);
+        context.mapping().limitations().warnings().forEach(LOG::warn);
         context.database().start();
         StoreConnection store = store();
         synchronized (regions) {

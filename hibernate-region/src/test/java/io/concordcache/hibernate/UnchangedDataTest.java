@@ -43,6 +43,9 @@ class UnchangedDataTest {
             factory.inSession(session -> session.refresh(session.find(Item.class, 1L)));
             factory.inStatelessTransaction(session -> session.refresh(session.get(Item.class, 1L)));
             factory.inTransaction(session -> session.lock(session.find(Item.class, 1L), LockMode.PESSIMISTIC_WRITE));
+            factory.inTransaction(session -> session.createNativeQuery(
+                            "/* update check */ select id from Item for\n update nowait", Long.class)
+                    .list());
             factory.inTransaction(
                     session -> session.find(Item.class, 1L, jakarta.persistence.LockModeType.PESSIMISTIC_WRITE));
 

@@ -3,19 +3,97 @@ package io.concordcache.hibernate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.local.LocalStore;
+import jakarta.persistence.Entity;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
+import jakarta.persistence.Id;
+import jakarta.persistence.ManyToOne;
+import jakarta.persistence.OneToMany;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.junit.jupiter.api.Test;
 
 /** Regressions that the differential test finds only with rare seeds, or not at all. */
 class UnreportedWritesTest {
+    @Entity(name = "Team")
+    static class Team {
+        @Id
+        @GeneratedValue(strategy = GenerationType.IDENTITY)
+        Long id;
+
+        @OneToMany(mappedBy = "team")
+        @org.hibernate.annotations.Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        Set<Player> players = new HashSet<>();
+    }
+
+    @Entity(name = "Player")
+    static class Player {
+        @Id
+        long id;
+
+        String name;
+
+        @ManyToOne
+        Team team;
+    }
+
     private final LocalStore store = new LocalStore(System::currentTimeMillis);
     private final Databases database = new Databases();
 
     private SessionFactory open(Class<?>... entities) {
         return database.open(
                 Map.of("hibernate.cache.concord.store", store, "hibernate.cache.use_query_cache", "false"), entities);
+    }
+
+    private static Player playerOfANewTeam(SessionFactory factory) {
+        Player player = new Player();
+        player.team = new Team();
+        factory.inTransaction(session -> session.persist(player.team));
+        return player;
+    }
+
+    private static int size(SessionFactory factory, long team) {
+        return factory.fromSession(
+                session -> session.find(Team.class, team).players.size());
+    }
+
+    @Test
+    void anUnversionedUpdateThatUndoesAConcurrentMoveInvalidatesBothCollections() {
+        try (SessionFactory factory = open(Team.class, Player.class)) {
+            Player player = playerOfANewTeam(factory);
+            factory.inTransaction(session -> List.of(player, new Team()).forEach(session::persist));
+
+            factory.inTransaction(slow -> {
+                slow.find(Player.class, 0L).name = "renamed";
+                factory.inTransaction(fast -> fast.find(Player.class, 0L).team = fast.find(Team.class, 2L));
+                assertThat(List.of(size(factory, 1), size(factory, 2))).containsExactly(0, 1);
+            });
+
+            assertThat(List.of(size(factory, 1), size(factory, 2))).containsExactly(1, 0);
+        }
+    }
+
+    @Test
+    void aBatchedInsertWithoutATransactionRunsBeforeItsUnlock() {
+        try (SessionFactory factory = database.open(
+                        Map.of("hibernate.cache.concord.store", store, "hibernate.connection.autocommit", "true"),
+                        Team.class,
+                        Player.class);
+                StatelessSession session = factory.openStatelessSession()) {
+            session.setJdbcBatchSize(10);
+            session.insert(playerOfANewTeam(factory));
+            size(factory, 1);
+
+            ((SharedSessionContractImplementor) session).getJdbcCoordinator().executeBatch();
+
+            assertThat(size(factory, 1)).isOne();
+        }
     }
 
     @Test

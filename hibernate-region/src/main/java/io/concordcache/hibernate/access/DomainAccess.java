@@ -11,6 +11,7 @@ import io.concordcache.raft.core.Bytes;
 import jakarta.persistence.CacheStoreMode;
 import java.io.Serializable;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Set;
 import org.hibernate.StatelessSession;
 import org.hibernate.cache.CacheException;
@@ -134,10 +135,10 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
                 && region.offerLoad(bytes(key), state, transaction.getCachingTimestamp());
     }
 
-    /** A native query can return what no load would: a deleted or restricted row, another tenant's, or computed values. */
+    /** Other SQL than the loader's can return a deleted or restricted row, another tenant's, or computed values. */
     private boolean mayCacheLoads(TransactionSync transaction) {
         return !transaction.hasPending()
-                && (!transaction.isReadingNatively() || context().mapping().hasCustomLoader(role));
+                && Objects.equals(transaction.nativeSql(), context().mapping().loaderSql(role));
     }
 
     /** Replaces the entry, or evicts it if the loaded state cannot be stored or may be uncommitted. */

@@ -19,6 +19,7 @@ import org.slf4j.Logger;
 public final class DatabaseProbe {
     private static final Logger LOG = Log.of(DatabaseProbe.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long START_MILLIS = 10_000;
     private static final String SETTING = RegionSettings.PREFIX + "database";
 
     private final SessionFactoryImplementor factory;
@@ -40,7 +41,7 @@ public final class DatabaseProbe {
                 && RoutingDataSources.isUsedBy(factory);
     }
 
-    /** Blocks on the database, unless the application forbids Hibernate to connect at startup. */
+    /** Waits a limited time for the database, unless the application forbids Hibernate to connect at startup. */
     public void start() {
         if (isAmbiguous) {
             LOG.warn(
@@ -52,8 +53,13 @@ public final class DatabaseProbe {
                         "hibernate.boot.allow_jdbc_metadata_access", "hibernate.temp.use_jdbc_metadata_defaults")
                 .map(key -> String.valueOf(factory.getProperties().get(key)))
                 .noneMatch(value -> value.equalsIgnoreCase("false") || value.equalsIgnoreCase("disallow"));
-        if (mayConnect) {
-            probe();
+        Thread thread = mayConnect ? probeInBackground() : null; // this thread may be in the application's transaction
+        if (thread != null) {
+            try {
+                thread.join(START_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
@@ -69,12 +75,14 @@ public final class DatabaseProbe {
         return schema;
     }
 
-    private void probeInBackground() {
+    /** Returns the thread, or null if no attempt is due. */
+    private @Nullable Thread probeInBackground() {
         if (schema == null && System.nanoTime() - nextAttemptNanos >= 0 && isRunning.compareAndSet(false, true)) {
-            DaemonThreads.named("concord-hibernate-probe")
-                    .newThread(this::probe)
-                    .start();
+            Thread thread = DaemonThreads.named("concord-hibernate-probe").newThread(this::probe);
+            thread.start();
+            return thread;
         }
+        return null;
     }
 
     private void probe() {

@@ -34,9 +34,9 @@ public final class CacheMapping {
     private final Map<String, EntityColumns> entities = new HashMap<>();
     private final Map<String, Set<String>> collectionColumns = new HashMap<>();
     private final Set<Role> perTenant = new HashSet<>();
-    private final Set<String> customLoaders = new HashSet<>();
+    private final Map<String, String> customLoaders = new HashMap<>();
     private final String querySignature;
-    private final List<String> warnings;
+    private final MappingLimitations limitations;
     private final DependencyGraph graph;
     private final List<QualifiedTableName> tables;
 
@@ -51,6 +51,7 @@ public final class CacheMapping {
             List<Set<String>> ofAttributes,
             Set<String> inserted,
             Set<String> generated,
+            boolean isDynamicUpdate,
             WrittenStateCheck afterInsert,
             WrittenStateCheck afterUpdate) {}
 
@@ -61,7 +62,7 @@ public final class CacheMapping {
         Predicate<PersistentClass> isPerTenant = perTenantRule(metadata, factory);
         Bindings.roots(metadata).forEach(root -> {
             if (root.getLoaderName() != null) {
-                customLoaders.add(root.getEntityName());
+                customLoaders.put(root.getEntityName(), Bindings.loader(metadata, root.getLoaderName()));
             }
             add(new Role(Role.Kind.ENTITY, root.getEntityName()), describer.ofEntity(root), isPerTenant.test(root));
             add(
@@ -75,7 +76,7 @@ public final class CacheMapping {
                     describer.ofCollection(each),
                     isPerTenant.test(each.getOwner()));
             if (each.getLoaderName() != null) {
-                customLoaders.add(each.getRole());
+                customLoaders.put(each.getRole(), Bindings.loader(metadata, each.getLoaderName()));
             }
             if (each.isOneToMany()) {
                 collectionColumns.put(each.getRole(), Bindings.columns(Bindings.values(each)));
@@ -88,7 +89,7 @@ public final class CacheMapping {
                         .getBytes(StandardCharsets.UTF_8))
                 .toString();
         signatures.keySet().removeIf(role -> access(factory, role) == null);
-        warnings = VolatileSqlCheck.warnings(metadata, signatures.keySet());
+        limitations = new MappingLimitations(metadata, factory.getSessionFactoryOptions(), signatures.keySet());
         graph = DependencyGraph.of(metadata, names, signatures.keySet());
         tables = metadata.collectTableMappings().stream()
                 .filter(Table::isPhysicalTable)
@@ -136,6 +137,7 @@ public final class CacheMapping {
                         .filter(each -> each.getValueGeneratorCreator() != null || each == entity.getVersion())
                         .filter(each -> each.isUpdateable() || !each.isInsertable())
                         .map(Property::getValue)),
+                entity.useDynamicUpdate(),
                 WrittenStateCheck.of(metadata, entity, MutationType.INSERT),
                 WrittenStateCheck.of(metadata, entity, MutationType.UPDATE));
     }
@@ -150,9 +152,9 @@ public final class CacheMapping {
         };
     }
 
-    /** Returns the {@linkplain MappingSignatures signature} of a cached role. */
-    public String signature(Role role) {
-        return Objects.requireNonNull(signatures.get(role), role.name());
+    /** Returns the {@linkplain MappingSignatures signature} of a cached role, or null if its values must not be served. */
+    public @Nullable String signature(Role role) {
+        return limitations.isBypassed(role) ? null : signatures.get(role);
     }
 
     /** Returns the signature of the whole mapping, any part of which may shape a query's result. */
@@ -165,8 +167,9 @@ public final class CacheMapping {
         return perTenant.contains(role);
     }
 
-    public boolean hasCustomLoader(Role role) {
-        return customLoaders.contains(role.name());
+    /** Returns the SQL of the role's custom loader, or null if Hibernate generates it. */
+    public @Nullable String loaderSql(Role role) {
+        return customLoaders.get(role.name());
     }
 
     public EntityColumns entity(String entityName) {
@@ -178,9 +181,8 @@ public final class CacheMapping {
         return collectionColumns.get(collectionRole);
     }
 
-    /** Returns a message for each part of the mapping that no cache can keep current. */
-    public List<String> warnings() {
-        return warnings;
+    public MappingLimitations limitations() {
+        return limitations;
     }
 
     public DependencyGraph graph() {

@@ -39,6 +39,8 @@ public record ColumnType(int code, int size, int scale) {
                                 <= scale;
             case Types.DATE -> value instanceof LocalDate;
             case Types.CHAR, Types.NCHAR -> !(value instanceof String text) || text.length() == size;
+            case Types.ARRAY, Types.STRUCT, Types.SQLXML -> false;
+            case Types.BINARY -> !(value instanceof byte[] bytes) || bytes.length == size;
             case Types.REAL -> value instanceof Float;
             case Types.OTHER ->
                 value instanceof UUID

@@ -14,6 +14,9 @@ import org.hibernate.mapping.Property;
 import org.hibernate.mapping.Table;
 import org.hibernate.mapping.Value;
 import org.hibernate.sql.model.MutationType;
+import org.hibernate.type.BasicType;
+import org.hibernate.type.CustomType;
+import org.hibernate.type.descriptor.converter.spi.JpaAttributeConverter;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a load would return exactly the state that a session wrote. Only then may the writer cache it. */
@@ -66,7 +69,11 @@ public interface WrittenStateCheck {
             return (state, columns) -> attributes.isExact(state, columns)
                     && !(state instanceof Object[] values && Stream.of(values).allMatch(Objects::isNull));
         }
-        if (value.hasFormula()
+        boolean isConverted = value.getType() instanceof CustomType
+                || (value.getType() instanceof BasicType<?> basic
+                        && basic.getValueConverter() instanceof JpaAttributeConverter);
+        if (isConverted
+                || value.hasFormula()
                 || !isWritten(property, type)
                 || value.getColumns().stream()
                         .anyMatch(each -> each.getCustomRead() != null || each.getCustomWrite() != null)) {

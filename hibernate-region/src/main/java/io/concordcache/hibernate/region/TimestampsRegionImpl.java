@@ -34,7 +34,10 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
     public Object getFromCache(Object key, SharedSessionContractImplementor session) {
         Bytes space = KeyCodec.ofQuerySpace(key);
         TransactionSync transaction = TransactionSync.of(session);
-        if (isExcluded(key) || !isUsable() || transaction.isSpacePending(this, space)) {
+        if (isExcluded(key)
+                || context().mapping().limitations().isBypassedSpace(key)
+                || !isUsable()
+                || transaction.isSpacePending(this, space)) {
             return Long.MAX_VALUE;
         }
         Entry entry = entry(space);

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** The tag of one role's values, computed when the mapping and the database are known. Thread-safe. */
 public final class ValueTag {
     private final RegionContext context;
-    private final Function<CacheMapping, String> signature;
+    private final Function<CacheMapping, @Nullable String> signature;
     private volatile @Nullable Long tag;
 
-    public ValueTag(RegionContext context, Function<CacheMapping, String> signature) {
+    public ValueTag(RegionContext context, Function<CacheMapping, @Nullable String> signature) {
         this.context = context;
         this.signature = signature;
     }
@@ -20,8 +20,9 @@ public final class ValueTag {
     public boolean isAvailable() {
         if (tag == null && !context.settings().invalidateOnly()) {
             String database = context.database().identity();
-            if (database != null) {
-                tag = context.values().tag(signature.apply(context.mapping()), database);
+            String shape = signature.apply(context.mapping());
+            if (database != null && shape != null) {
+                tag = context.values().tag(shape, database);
             }
         }
         return tag != null;

@@ -13,7 +13,8 @@ import org.hibernate.sql.exec.spi.JdbcOperationQueryMutation;
 /** Classifies HQL, criteria and native statements, and tells which tables they may change. */
 final class BulkStatements {
     private static final Pattern TARGET = Pattern.compile(
-            "(?i)\\b(?:(?:insert|merge)\\s+into|delete\\s+from|(?<!\\b(?:for|key|do) )update)\\s+([^\\s(]+)");
+            "(?i)\\b(?:(?:insert|merge)\\s+into|delete\\s+from|(?<!\\b(?:for|key|do) )update)\\s+(?:only )?([^\\s(]+)");
+    private static final Pattern NOISE = Pattern.compile("(?s)(?:/\\*.*?\\*/|--[^\\n]*|'[^']*'|\\s+)++");
     private static final Pattern SELECT = Pattern.compile("(?i)\\s*\\(*\\s*select\\b");
     private static final Pattern INSERT_OR_UPDATE = Pattern.compile("(?i)\\s*(?:insert\\s+into|update)\\b");
 
@@ -43,11 +44,17 @@ final class BulkStatements {
     static boolean isWrite(JdbcOperationQuery statement) {
         String sql = statement.getSqlString();
         return statement instanceof JdbcOperationQueryMutation
-                || (!SELECT.matcher(sql).lookingAt() && TARGET.matcher(sql).find());
+                || (!SELECT.matcher(sql).lookingAt()
+                        && TARGET.matcher(code(statement)).find());
+    }
+
+    /** Returns the SQL with single spaces, and without comments and string literals. */
+    private static String code(JdbcOperationQuery statement) {
+        return NOISE.matcher(statement.getSqlString()).replaceAll(" ");
     }
 
     static boolean mayDelete(JdbcOperationQuery statement) {
-        String sql = statement.getSqlString();
+        String sql = code(statement);
         return !INSERT_OR_UPDATE.matcher(sql).lookingAt() || sql.contains(";");
     }
 
@@ -58,7 +65,7 @@ final class BulkStatements {
             return known;
         }
         // Hibernate also lists the tables that the statement only reads.
-        Set<String> targets = TARGET.matcher(statement.getSqlString())
+        Set<String> targets = TARGET.matcher(code(statement))
                 .results()
                 .map(match -> match.group(1))
                 .collect(Collectors.toSet());

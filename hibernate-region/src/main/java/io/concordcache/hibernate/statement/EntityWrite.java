@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.hibernate.engine.OptimisticLockStyle;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
@@ -53,7 +54,21 @@ final class EntityWrite {
             IntStream.of(dirty)
                     .forEach(i -> changed.addAll(columns.ofAttributes().get(i)));
         }
+        for (int i = 0; i < before.length; i++) {
+            if (!columns.isDynamicUpdate() && mayHaveChangedSinceLoad(i)) {
+                changed.addAll(columns.ofAttributes().get(i)); // the statement overwrites it with the loaded value
+            }
+        }
         return changed;
+    }
+
+    /** Returns whether another transaction may have changed an attribute without making this write fail. */
+    private boolean mayHaveChangedSinceLoad(int attribute) {
+        return type != MutationType.INSERT
+                && persister.getPropertyUpdateability()[attribute]
+                && !(persister.isVersioned()
+                        && persister.optimisticLockStyle() == OptimisticLockStyle.VERSION
+                        && persister.getPropertyVersionability()[attribute]);
     }
 
     Object cacheKey() {
@@ -72,7 +87,8 @@ final class EntityWrite {
         int index = Arrays.asList(persister.getPropertyNames()).indexOf(dependency.ownerAttribute());
         if (index < 0
                 || (before == null && type != MutationType.INSERT)
-                || !persister.getPropertyInsertability()[index]) {
+                || !persister.getPropertyInsertability()[index]
+                || mayHaveChangedSinceLoad(index)) {
             return null;
         }
         CollectionPersister collection = session.getFactory()

@@ -94,10 +94,10 @@ public final class StatementInvalidator implements ServiceDecorators.Listener {
     @Override
     public Runnable beforeQuery(SharedSessionContractImplementor session, JdbcOperationQuery query) {
         TransactionSync transaction = TransactionSync.of(session);
-        boolean isNative = BulkStatements.isNativeQuery(query);
-        boolean remainsNative = isNative || transaction.isReadingNatively(); // a cursor delivers its rows later
-        transaction.setReadingNatively(isNative);
-        return () -> transaction.setReadingNatively(remainsNative);
+        String sql = BulkStatements.isNativeQuery(query) ? query.getSqlString() : null;
+        String afterwards = sql == null ? transaction.nativeSql() : sql; // a cursor delivers its rows later
+        transaction.setNativeSql(sql);
+        return () -> transaction.setNativeSql(afterwards);
     }
 
     private List<TableChange> anyChange() {

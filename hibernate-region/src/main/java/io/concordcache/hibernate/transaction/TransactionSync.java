@@ -74,7 +74,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     /** Set while {@link #lockForStatement} collects locks. */
     private @Nullable LockRequest collected;
 
-    private boolean isReadingNatively;
+    private @Nullable String nativeSql;
     private boolean isRegistered;
     private @Nullable LockId lock;
 
@@ -149,13 +149,13 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         }
     }
 
-    /** Returns whether the state that Hibernate is loading may come from the application's own SQL. */
-    public boolean isReadingNatively() {
-        return isReadingNatively;
+    /** Returns the native query whose rows Hibernate may be reading, or null if it reads those of its own SQL. */
+    public @Nullable String nativeSql() {
+        return nativeSql;
     }
 
-    public void setReadingNatively(boolean value) {
-        isReadingNatively = value;
+    public void setNativeSql(@Nullable String sql) {
+        nativeSql = sql;
     }
 
     /** Records a write of cached data, also one that needs no lock: the session must not cache its uncommitted inserts. */

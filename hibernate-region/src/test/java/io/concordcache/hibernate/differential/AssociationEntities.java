@@ -18,6 +18,7 @@ import jakarta.persistence.OneToMany;
 import jakarta.persistence.OneToOne;
 import jakarta.persistence.OrderBy;
 import jakarta.persistence.OrderColumn;
+import jakarta.persistence.Version;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -49,6 +50,9 @@ final class AssociationEntities {
     @Entity(name = "Player")
     @Cache(usage = READ_WRITE)
     static class Player extends Row {
+        @Version
+        int version;
+
         @ManyToOne(fetch = FetchType.LAZY)
         Team team;
     }
@@ -69,6 +73,9 @@ final class AssociationEntities {
 
     @Entity(name = "Club")
     static class Club extends Row {
+        @Version
+        int version;
+
         @ManyToOne
         League league;
 

@@ -20,7 +20,7 @@ class ClientDifferentialTest extends DifferentialContract {
     }
 
     @Override
-    Map<String, ?> settings() {
+    Map<String, ?> settings(Model model) {
         return Map.of("hibernate.cache.use_query_cache", "false");
     }
 }

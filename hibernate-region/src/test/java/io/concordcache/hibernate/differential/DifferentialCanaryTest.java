@@ -96,10 +96,16 @@ class DifferentialCanaryTest {
                                 old.ofAttributes(),
                                 old.inserted(),
                                 old.generated(),
+                                old.isDynamicUpdate(),
                                 (state, types) -> true,
                                 (state, types) -> true));
             case NATIVE_LOADS ->
-                field(mapping, "customLoaders").set(mapping, Set.of(VisibilityEntities.Offer.class.getName()));
+                field(mapping, "customLoaders")
+                        .set(
+                                mapping,
+                                Map.of(
+                                        VisibilityEntities.Offer.class.getName(),
+                                        "select * from Offer t where amount = 0"));
         }
     }
 

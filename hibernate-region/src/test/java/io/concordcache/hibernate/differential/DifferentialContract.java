@@ -33,7 +33,7 @@ abstract class DifferentialContract {
         return "jdbc:h2:mem:" + UUID.randomUUID();
     }
 
-    Map<String, ?> settings() {
+    Map<String, ?> settings(Model model) {
         return Map.of();
     }
 
@@ -65,7 +65,7 @@ abstract class DifferentialContract {
         long firstSeed =
                 Long.getLong("differential.first", getClass().getSimpleName().hashCode() & 0xfffff);
         long transactions = rounds * Comparison.ROUND_TRANSACTIONS;
-        try (Comparison comparison = new Comparison(model, this::createDatabase, stores, settings())) {
+        try (Comparison comparison = new Comparison(model, this::createDatabase, stores, settings(model))) {
             assertThat(comparison.findDifference(firstSeed, rounds)).isEmpty();
 
             System.out.printf(

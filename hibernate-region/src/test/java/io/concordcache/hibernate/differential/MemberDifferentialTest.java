@@ -16,7 +16,13 @@ class MemberDifferentialTest extends DifferentialContract {
     }
 
     @Override
-    Map<String, ?> settings() {
-        return Map.of("hibernate.cache.use_structured_entries", "true", "hibernate.default_batch_fetch_size", "4");
+    Map<String, ?> settings(Model model) {
+        // Startup warns of batch fetching for these models; see MappingLimitationsTest.
+        boolean hidesTargets = model == Model.DELETED_TARGETS || model == Model.RESTRICTED_TARGETS;
+        return Map.of(
+                "hibernate.cache.use_structured_entries",
+                "true",
+                "hibernate.default_batch_fetch_size",
+                hidesTargets ? "1" : "4");
     }
 }

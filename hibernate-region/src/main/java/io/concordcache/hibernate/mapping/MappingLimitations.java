@@ -1,0 +1,138 @@
+package io.concordcache.hibernate.mapping;
+
+import java.math.BigDecimal;
+import java.sql.Blob;
+import java.sql.Clob;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.hibernate.boot.Metadata;
+import org.hibernate.boot.spi.SessionFactoryOptions;
+import org.hibernate.dialect.Dialect;
+import org.hibernate.dialect.MySQLDialect;
+import org.hibernate.dialect.SQLServerDialect;
+import org.hibernate.mapping.BasicValue;
+import org.hibernate.mapping.Collection;
+import org.hibernate.mapping.Component;
+import org.hibernate.mapping.OneToOne;
+import org.hibernate.mapping.PersistentClass;
+import org.hibernate.mapping.Property;
+import org.hibernate.mapping.RootClass;
+import org.hibernate.mapping.ToOne;
+import org.hibernate.mapping.Value;
+
+/** Finds the mappings that Hibernate gets wrong with any cache. Each causes a warning, and bypasses the cache if that helps. Immutable. */
+public final class MappingLimitations {
+    private static final Pattern IGNORES_CASE = Pattern.compile("(?i)ignorecase|citext|_ci\\b");
+
+    private final Set<String> warnings = new TreeSet<>();
+    private final Set<Role> bypassedRoles = new HashSet<>();
+    private final Set<String> bypassedTables = new HashSet<>();
+
+    MappingLimitations(Metadata metadata, SessionFactoryOptions options, Set<Role> cached) {
+        warnings.addAll(VolatileSqlCheck.warnings(metadata, cached));
+        metadata.getCollectionBindings().stream().filter(Collection::isArray).forEach(each -> checkArray(each, cached));
+        Bindings.roots(metadata).forEach(root -> {
+            boolean isCached = cached.contains(new Role(Role.Kind.ENTITY, root.getEntityName()));
+            if (isCached) {
+                checkIdentifier(root, metadata.getDatabase().getDialect());
+            }
+            for (Property property : root.getSubclassPropertyClosure()) {
+                String name = root.getEntityName() + "." + property.getName();
+                if (options.isQueryCacheEnabled() && isPolymorphic(property.getValue())) {
+                    Bindings.tables(root).map(Bindings::name).forEach(bypassedTables::add);
+                    warnings.add(
+                            name
+                                    + " is a polymorphic embeddable, which Hibernate cannot read from the query cache, so queries on its table go to the database. Map it as an entity to cache them");
+                }
+                if (isCached) {
+                    Bindings.leaves(property.getValue())
+                            .forEach(value -> checkAttribute(name, value, metadata, options));
+                }
+            }
+        });
+    }
+
+    /** Hibernate loses an array that it reads from the cache, and deletes its rows at the next flush. */
+    private void checkArray(Collection array, Set<Role> cached) {
+        List<Role> roles = List.of(
+                new Role(Role.Kind.COLLECTION, array.getRole()),
+                new Role(Role.Kind.ENTITY, array.getOwner().getRootClass().getEntityName()));
+        if (!Collections.disjoint(cached, roles)) {
+            bypassedRoles.addAll(roles);
+            warnings.add(
+                    array.getRole()
+                            + " is an array, which Hibernate cannot read from a cache, so it and its owner are read from the database. Use a List");
+        }
+    }
+
+    private void checkIdentifier(RootClass root, Dialect dialect) {
+        boolean ignoresCase = dialect instanceof MySQLDialect
+                || dialect instanceof SQLServerDialect
+                || root.getIdentifier().getColumns().stream()
+                        .anyMatch(column -> IGNORES_CASE
+                                .matcher(column.getSqlType() + " " + column.getCollation())
+                                .find());
+        if (Bindings.leaves(root.getIdentifier())
+                .anyMatch(part -> hasType(part, BigDecimal.class) || (ignoresCase && hasType(part, String.class)))) {
+            warnings.add("The identifier of " + root.getEntityName()
+                    + " may have values that differ in Java but not in the database, by case or scale. A write invalidates only the one"
+                    + " that it used: always pass identifiers exactly as they are stored, or do not cache the entity");
+        }
+    }
+
+    private void checkAttribute(String name, Value value, Metadata metadata, SessionFactoryOptions options) {
+        if (hasType(value, Clob.class) || hasType(value, Blob.class)) {
+            warnings.add(
+                    name
+                            + " is a LOB locator, which Hibernate refuses to cache. Use String or byte[], or do not cache the entity");
+        }
+        PersistentClass target = Bindings.target(metadata, value);
+        if (target != null
+                && (options.getDefaultBatchFetchSize() > 1 || target.getBatchSize() > 1)
+                && mayLackItsTarget(value, target)) {
+            warnings.add(
+                    name
+                            + " may refer to a hidden or absent row. With batch fetching, Hibernate then gives a cached entity a broken proxy instead of null. Disable batch fetching, or do not cache the entity");
+        }
+    }
+
+    private static boolean mayLackItsTarget(Value value, PersistentClass target) {
+        if (value instanceof OneToOne inverse && !inverse.isConstrained()) {
+            return inverse.getMappedByProperty() == null
+                    || target.getPropertyClosure().stream()
+                            .anyMatch(each -> each.getName().equals(inverse.getMappedByProperty())
+                                    && each.getValue() instanceof OneToOne);
+        }
+        return value instanceof ToOne reference
+                && !reference.isLazy()
+                && !Bindings.restrictions(target).isEmpty();
+    }
+
+    private static boolean hasType(Value value, Class<?> type) {
+        return value instanceof BasicValue
+                && type.isAssignableFrom(value.getType().getReturnedClass());
+    }
+
+    private static boolean isPolymorphic(Value value) {
+        return value instanceof Component component
+                && (component.isPolymorphic()
+                        || component.getProperties().stream().anyMatch(each -> isPolymorphic(each.getValue())));
+    }
+
+    /** Returns messages that name the attribute and the remedy. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    boolean isBypassed(Role role) {
+        return bypassedRoles.contains(role);
+    }
+
+    public boolean isBypassedSpace(Object space) {
+        return !bypassedTables.isEmpty() && bypassedTables.contains(SqlNames.normalize(String.valueOf(space)));
+    }
+}

@@ -1,0 +1,201 @@
+package io.concordcache.hibernate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.hibernate.annotations.CacheConcurrencyStrategy.READ_WRITE;
+
+import io.concordcache.raft.local.LocalStore;
+import io.concordcache.raft.log.LogLines;
+import jakarta.persistence.AttributeConverter;
+import jakarta.persistence.Column;
+import jakarta.persistence.Convert;
+import jakarta.persistence.DiscriminatorColumn;
+import jakarta.persistence.ElementCollection;
+import jakarta.persistence.Embeddable;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import jakarta.persistence.ManyToOne;
+import jakarta.persistence.MapsId;
+import jakarta.persistence.OneToOne;
+import jakarta.persistence.OrderColumn;
+import java.sql.Clob;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.hibernate.SessionFactory;
+import org.hibernate.annotations.BatchSize;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.SQLSelect;
+import org.hibernate.annotations.SoftDelete;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Mappings that Hibernate gets wrong with its stock cache give the right answer, or a warning. */
+class MappingLimitationsTest {
+    @Entity(name = "Series")
+    @Cache(usage = READ_WRITE)
+    static class Series {
+        @Id
+        long id;
+
+        @ElementCollection
+        @OrderColumn
+        @Cache(usage = READ_WRITE)
+        int[] points = {1, 2};
+
+        @Override
+        public String toString() {
+            return Arrays.toString(points);
+        }
+    }
+
+    @Embeddable
+    @DiscriminatorColumn(name = "kind")
+    static class Pet {
+        String name = "pet";
+    }
+
+    @Embeddable
+    static class Fish extends Pet {
+        Integer fins = 2;
+    }
+
+    @Entity(name = "Owner")
+    @Cache(usage = READ_WRITE)
+    static class Owner {
+        @Id
+        long id;
+
+        Pet pet = new Fish();
+
+        @Override
+        public String toString() {
+            return pet.getClass().getSimpleName();
+        }
+    }
+
+    public static class UpperCase implements AttributeConverter<String, String> {
+        @Override
+        public String convertToDatabaseColumn(String value) {
+            return value.toUpperCase(Locale.ROOT);
+        }
+
+        @Override
+        public String convertToEntityAttribute(String column) {
+            return column;
+        }
+    }
+
+    @Entity(name = "Converted")
+    @Cache(usage = READ_WRITE)
+    static class Converted {
+        @Id
+        long id;
+
+        @Convert(converter = UpperCase.class)
+        String name = "low";
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    @Entity(name = "Selected")
+    @Cache(usage = READ_WRITE)
+    @SQLSelect(sql = "select id, upper(name) name from Selected where id = ?")
+    static class Selected {
+        @Id
+        long id;
+
+        String name = "low";
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    @Entity(name = "Document")
+    @Cache(usage = READ_WRITE)
+    static class Document {
+        @Id
+        @Column(columnDefinition = "varchar_ignorecase(9)")
+        String id;
+
+        Clob body;
+
+        @ManyToOne
+        Signature approval;
+
+        @OneToOne(mappedBy = "document")
+        Signature signature;
+    }
+
+    @Entity(name = "Signature")
+    @BatchSize(size = 4)
+    @SoftDelete
+    static class Signature {
+        @Id
+        String id;
+
+        @MapsId
+        @OneToOne
+        Document document;
+    }
+
+    private final Map<String, ?> cached =
+            Map.of("hibernate.cache.concord.store", new LocalStore(System::currentTimeMillis));
+
+    private static List<String> answers(Map<String, ?> settings, Class<?> type) throws ReflectiveOperationException {
+        Object entity = type.getDeclaredConstructor().newInstance();
+        List<String> answers = new ArrayList<>();
+        try (SessionFactory factory = new Databases().open(settings, type, Pet.class, Fish.class)) {
+            factory.inTransaction(session -> session.persist(entity));
+            for (int i = 0; i < 4; i++) {
+                factory.inTransaction(
+                        session -> answers.add(session.find(type, 0L).toString()));
+                if (i == 0) {
+                    factory.getCache().evictAllRegions(); // so that the query fills the cache
+                }
+                factory.inTransaction(session -> answers.add(session.createQuery("from " + type.getSimpleName(), type)
+                        .setCacheable(true)
+                        .list()
+                        .toString()));
+            }
+        }
+        return answers;
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Series.class, Owner.class, Converted.class, Selected.class})
+    void theAnswersAreThoseWithoutACache(Class<?> type) throws ReflectiveOperationException {
+        assertThat(answers(cached, type))
+                .isEqualTo(answers(
+                        Map.of(
+                                "hibernate.cache.use_second_level_cache",
+                                "false",
+                                "hibernate.cache.use_query_cache",
+                                "false"),
+                        type));
+    }
+
+    @Test
+    void startupNamesTheAttributes() {
+        try (LogLines log = new LogLines("io.concordcache")) {
+            new Databases()
+                    .open(cached, Document.class, Signature.class, Series.class)
+                    .close();
+
+            assertThat(String.join("\n", log.all()))
+                    .contains(
+                            "identifier of " + Document.class.getName(),
+                            "Document.body",
+                            "Document.approval",
+                            "Document.signature",
+                            "Series.points");
+        }
+    }
+}
