@@ -146,6 +146,16 @@ class MappingLimitationsTest {
         Document document;
     }
 
+    @Entity(name = "Login")
+    @Cache(usage = READ_WRITE)
+    static class Login {
+        @Id
+        @Column(columnDefinition = "varchar_ignorecase(9)")
+        String id = "bob";
+
+        int failures;
+    }
+
     private final Map<String, ?> cached =
             Map.of("hibernate.cache.concord.store", new LocalStore(System::currentTimeMillis));
 
@@ -180,6 +190,19 @@ class MappingLimitationsTest {
                                 "hibernate.cache.use_query_cache",
                                 "false"),
                         type));
+    }
+
+    @Test
+    void aWriteInvalidatesEachSpellingOfAnIdentifier() {
+        try (SessionFactory factory = new Databases().open(cached, Login.class)) {
+            factory.inTransaction(session -> session.persist(new Login()));
+            factory.inSession(session -> session.find(Login.class, "BOB"));
+
+            factory.inTransaction(session -> session.find(Login.class, "bob").failures++);
+
+            factory.inSession(session ->
+                    assertThat(session.find(Login.class, "BOB").failures).isOne());
+        }
     }
 
     @Test

@@ -157,12 +157,12 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
         return SoftLockPlaceholder.OF_TRANSACTION;
     }
 
-    /** Locks the key, or the region if other tenants may cache the same row under their keys. */
+    /** Locks the key, or the region if the same row may be cached under other keys, such as those of other tenants. */
     public final void lock(SharedSessionContractImplementor session, Object key) {
         TransactionSync transaction = TransactionSync.of(session);
         boolean isShared = (session.getTenantIdentifierValue() != null || hasTenants())
                 && !context().mapping().isPerTenant(role);
-        if ((isShared || transaction.isRootTenant()) && transaction.mayWrite()) {
+        if ((isShared || hasAmbiguousKeys() || transaction.isRootTenant()) && transaction.mayWrite()) {
             transaction.lockAll(region);
         } else {
             transaction.lock(region, bytes(key));
@@ -175,6 +175,10 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
         if (cachesWrites() && !transaction.isRootTenant()) {
             transaction.lock(region, bytes(key));
         }
+    }
+
+    private boolean hasAmbiguousKeys() {
+        return context().mapping().limitations().hasAmbiguousKeys(role);
     }
 
     private boolean hasTenants() {
@@ -246,7 +250,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
     @Override
     public void evict(Object key) {
         try {
-            if (role.kind() != Role.Kind.NATURAL_ID && hasTenants()) {
+            if (role.kind() != Role.Kind.NATURAL_ID && (hasTenants() || hasAmbiguousKeys())) {
                 region.clear();
             } else {
                 region.invalidate(bytes(key));

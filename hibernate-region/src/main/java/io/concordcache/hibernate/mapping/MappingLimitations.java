@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.spi.SessionFactoryOptions;
 import org.hibernate.dialect.Dialect;
@@ -16,30 +17,44 @@ import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.dialect.SQLServerDialect;
 import org.hibernate.mapping.BasicValue;
 import org.hibernate.mapping.Collection;
+import org.hibernate.mapping.Column;
 import org.hibernate.mapping.Component;
 import org.hibernate.mapping.OneToOne;
 import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Property;
-import org.hibernate.mapping.RootClass;
 import org.hibernate.mapping.ToOne;
 import org.hibernate.mapping.Value;
 
 /** Finds the mappings that Hibernate gets wrong with any cache. Each causes a warning, and bypasses the cache if that helps. Immutable. */
 public final class MappingLimitations {
     private static final Pattern IGNORES_CASE = Pattern.compile("(?i)ignorecase|citext|_ci\\b");
+    private static final Pattern RESPECTS_CASE = Pattern.compile("(?i)_bin|_cs|binary");
 
+    private final Set<Role> cached;
+    private final boolean ignoresCaseByDefault;
+    private final Set<Role> ambiguousKeys = new HashSet<>();
     private final Set<String> warnings = new TreeSet<>();
     private final Set<Role> bypassedRoles = new HashSet<>();
     private final Set<String> bypassedTables = new HashSet<>();
 
     MappingLimitations(Metadata metadata, SessionFactoryOptions options, Set<Role> cached) {
+        this.cached = cached;
+        Dialect dialect = metadata.getDatabase().getDialect();
+        ignoresCaseByDefault = dialect instanceof MySQLDialect || dialect instanceof SQLServerDialect;
+        metadata.getCollectionBindings()
+                .forEach(each -> checkKey(
+                        new Role(Role.Kind.COLLECTION, each.getRole()),
+                        Stream.of(each.getOwner().getIdentifier())));
         warnings.addAll(VolatileSqlCheck.warnings(metadata, cached));
-        metadata.getCollectionBindings().stream().filter(Collection::isArray).forEach(each -> checkArray(each, cached));
+        metadata.getCollectionBindings().stream().filter(Collection::isArray).forEach(this::checkArray);
         Bindings.roots(metadata).forEach(root -> {
             boolean isCached = cached.contains(new Role(Role.Kind.ENTITY, root.getEntityName()));
-            if (isCached) {
-                checkIdentifier(root, metadata.getDatabase().getDialect());
-            }
+            checkKey(new Role(Role.Kind.ENTITY, root.getEntityName()), Stream.of(root.getIdentifier()));
+            checkKey(
+                    new Role(Role.Kind.NATURAL_ID, root.getEntityName()),
+                    root.getProperties().stream()
+                            .filter(Property::isNaturalIdentifier)
+                            .map(Property::getValue));
             for (Property property : root.getSubclassPropertyClosure()) {
                 String name = root.getEntityName() + "." + property.getName();
                 if (options.isQueryCacheEnabled() && isPolymorphic(property.getValue())) {
@@ -57,7 +72,7 @@ public final class MappingLimitations {
     }
 
     /** Hibernate loses an array that it reads from the cache, and deletes its rows at the next flush. */
-    private void checkArray(Collection array, Set<Role> cached) {
+    private void checkArray(Collection array) {
         List<Role> roles = List.of(
                 new Role(Role.Kind.COLLECTION, array.getRole()),
                 new Role(Role.Kind.ENTITY, array.getOwner().getRootClass().getEntityName()));
@@ -69,19 +84,26 @@ public final class MappingLimitations {
         }
     }
 
-    private void checkIdentifier(RootClass root, Dialect dialect) {
-        boolean ignoresCase = dialect instanceof MySQLDialect
-                || dialect instanceof SQLServerDialect
-                || root.getIdentifier().getColumns().stream()
-                        .anyMatch(column -> IGNORES_CASE
-                                .matcher(column.getSqlType() + " " + column.getCollation())
-                                .find());
-        if (Bindings.leaves(root.getIdentifier())
-                .anyMatch(part -> hasType(part, BigDecimal.class) || (ignoresCase && hasType(part, String.class)))) {
-            warnings.add("The identifier of " + root.getEntityName()
-                    + " may have values that differ in Java but not in the database, by case or scale. A write invalidates only the one"
-                    + " that it used: always pass identifiers exactly as they are stored, or do not cache the entity");
+    private void checkKey(Role role, Stream<Value> parts) {
+        if (cached.contains(role)
+                && parts.flatMap(Bindings::leaves)
+                        .anyMatch(part -> hasType(part, BigDecimal.class)
+                                || (hasType(part, String.class) && ignoresCase(part)))) {
+            ambiguousKeys.add(role);
+            warnings.add(
+                    "The " + (role.kind() == Role.Kind.NATURAL_ID ? "natural id" : "identifier") + " of " + role.name()
+                            + " may have values that differ in Java but not in the database, by case or scale,"
+                            + " so each change clears its region. To avoid that, use an integer or UUID, or declare a case-sensitive collation with @Collate");
         }
+    }
+
+    private boolean ignoresCase(Value value) {
+        String type = value.getSelectables().get(0) instanceof Column column
+                ? column.getSqlType() + " " + column.getCollation()
+                : "";
+        return ignoresCaseByDefault
+                ? !RESPECTS_CASE.matcher(type).find()
+                : IGNORES_CASE.matcher(type).find();
     }
 
     private void checkAttribute(String name, Value value, Metadata metadata, SessionFactoryOptions options) {
@@ -105,7 +127,7 @@ public final class MappingLimitations {
             return inverse.getMappedByProperty() == null
                     || target.getPropertyClosure().stream()
                             .anyMatch(each -> each.getName().equals(inverse.getMappedByProperty())
-                                    && each.getValue() instanceof OneToOne);
+                                    && target.getIdentifier().getSelectables().containsAll(each.getSelectables()));
         }
         return value instanceof ToOne reference
                 && !reference.isLazy()
@@ -126,6 +148,11 @@ public final class MappingLimitations {
     /** Returns messages that name the attribute and the remedy. */
     public List<String> warnings() {
         return List.copyOf(warnings);
+    }
+
+    /** Returns whether several keys may denote one row. */
+    public boolean hasAmbiguousKeys(Role role) {
+        return ambiguousKeys.contains(role);
     }
 
     boolean isBypassed(Role role) {
