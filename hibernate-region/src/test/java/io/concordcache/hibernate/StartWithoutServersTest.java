@@ -17,6 +17,8 @@ import org.hibernate.StatelessSession;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a session factory on a real client whose server starts late, stops, and restarts empty. */
 @Tag("slow")
@@ -32,8 +34,10 @@ class StartWithoutServersTest {
         factory.inTransaction(session -> session.find(Item.class, 1L).name = name);
     }
 
-    @Test
-    void aCommitInvalidatesAlthoughARestartLostItsLock() throws IOException {
+    /** A further write acquires the lock again, but only for its own key. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCommitInvalidatesAlthoughARestartLostItsLock(boolean writesAgain) throws IOException {
         Databases database = new Databases();
         List<Member> servers = LocalCluster.freeMembers("m1");
         LocalCluster first = LocalCluster.start(servers);
@@ -41,7 +45,8 @@ class StartWithoutServersTest {
                 SessionFactory writer = database.open(Map.of("hibernate.cache.concord.store", client), Item.class);
                 StatelessSession session = writer.openStatelessSession()) {
             try (first) {
-                writer.inTransaction(other -> other.persist(new Item(1, "old")));
+                writer.inTransaction(
+                        other -> List.of(new Item(1, "old"), new Item(2, "old")).forEach(other::persist));
                 session.beginTransaction();
                 session.update(new Item(1, "new"));
             }
@@ -53,6 +58,9 @@ class StartWithoutServersTest {
                         .ignoreExceptions()
                         .until(() -> !client.caches().isEmpty());
 
+                if (writesAgain) {
+                    session.update(new Item(2, "new"));
+                }
                 session.getTransaction().commit();
 
                 assertThat(name(reader)).isEqualTo("new");

@@ -259,6 +259,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
         if (now.cacheId == before.cacheId) {
             now.close();
         } else {
+            store().regionRecreated();
             opened = now;
             before.close();
             LOG.warn("Region {} was destroyed and has been recreated", context.qualify(name));

@@ -63,6 +63,7 @@ public final class StoreConnection implements AutoCloseable {
     private final Set<String> reportedKeys = ConcurrentHashMap.newKeySet();
     private final long owner = new SecureRandom().nextLong();
     private final AtomicLong lockSequence = new AtomicLong();
+    private final AtomicLong generation = new AtomicLong();
     private final AtomicInteger offered = new AtomicInteger();
     private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
     private final Set<RegionHandle> tooLarge = ConcurrentHashMap.newKeySet();
@@ -184,6 +185,16 @@ public final class StoreConnection implements AutoCloseable {
             return false;
         }
         return recovery.isComplete();
+    }
+
+    /** Records that a region's cache was replaced, as after a restart of the store that also lost its locks. */
+    public void regionRecreated() {
+        generation.incrementAndGet();
+    }
+
+    /** Returns a number that changes with each {@link #regionRecreated}. */
+    public long generation() {
+        return generation.get();
     }
 
     public LockId newLockId() {
@@ -453,7 +464,6 @@ public final class StoreConnection implements AutoCloseable {
     public void clear(Set<? extends RegionHandle> regions) {
         for (RegionHandle region : regions) {
             try {
-                region.reopen(); // after a restart without a disk, its id may be another cache's
                 region.clear();
             } catch (StoreException | CacheException e) {
                 clearLater(Set.of(region));

@@ -77,6 +77,8 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     private @Nullable String nativeSql;
     private boolean isRegistered;
     private @Nullable LockId lock;
+    /** The store's generation when the lock was first requested. */
+    private long lockGeneration;
 
     public TransactionSync(
             SharedSessionContractImplementor session,
@@ -395,8 +397,16 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         boolean isFirst = lock == null;
         LockId id = lock == null ? store.newLockId() : lock;
         lock = id;
+        if (isFirst) {
+            lockGeneration = store.generation();
+        }
         try {
             acquire(id, request);
+            long generation = store.generation();
+            if (!isFirst && generation != lockGeneration) {
+                acquire(id, allLocks()); // a restarted store knows only the keys of the last request
+                lockGeneration = generation;
+            }
         } catch (StoreException e) {
             if (isFirst) {
                 lock = null;
