@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.hibernate.LockMode;
 import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
@@ -56,6 +57,22 @@ class UnreportedWritesTest {
         player.team = new Team();
         factory.inTransaction(session -> session.persist(player.team));
         return player;
+    }
+
+    @Test
+    void aForcedVersionIncrementInvalidatesTheEntity() {
+        try (SessionFactory factory = open(VersionedItem.class)) {
+            factory.inTransaction(session -> {
+                VersionedItem item = new VersionedItem(1, "one");
+                session.persist(item);
+                session.flush();
+                session.clear();
+                session.lock(session.find(VersionedItem.class, item.id), LockMode.PESSIMISTIC_FORCE_INCREMENT);
+            });
+
+            factory.inSession(session ->
+                    assertThat(session.find(VersionedItem.class, 1L).version).isOne());
+        }
     }
 
     private static int size(SessionFactory factory, long team) {
