@@ -33,7 +33,8 @@ public final class ConcordIntegrator implements Integrator {
     @Override
     public void integrate(Metadata metadata, BootstrapContext context, SessionFactoryImplementor sessionFactory) {
         ServiceRegistryImplementor services = sessionFactory.getServiceRegistry();
-        if (!(services.getService(RegionFactory.class) instanceof ConcordRegionFactory regions)) {
+        ConcordRegionFactory regions = ConcordRegionFactory.of(sessionFactory);
+        if (regions == null) {
             warnIfReplaced(services, sessionFactory.getSessionFactoryOptions());
             return;
         }

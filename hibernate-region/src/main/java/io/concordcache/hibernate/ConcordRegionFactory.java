@@ -18,10 +18,13 @@ import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.SharedTransaction;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.log.Log;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.hibernate.SessionFactory;
@@ -55,6 +58,10 @@ import org.slf4j.Logger;
 public final class ConcordRegionFactory implements RegionFactory, ServiceRegistryAwareService {
     private static final Logger LOG = Log.of(ConcordRegionFactory.class);
     private static final long serialVersionUID = 1;
+
+    /** Lets the integrator find a factory that the application has wrapped in its own. */
+    private static final Map<SessionFactoryOptions, WeakReference<ConcordRegionFactory>> STARTED =
+            Collections.synchronizedMap(new WeakHashMap<>());
 
     private final transient RegionContext context = new Context();
     private transient volatile @Nullable Started started;
@@ -132,6 +139,15 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
         ServiceDecorators.install(registry, invalidator);
     }
 
+    /** Returns the instance that a session factory has started, or null if it uses another cache. */
+    static @Nullable ConcordRegionFactory of(SessionFactoryImplementor factory) {
+        if (factory.getServiceRegistry().getService(RegionFactory.class) instanceof ConcordRegionFactory direct) {
+            return direct;
+        }
+        WeakReference<ConcordRegionFactory> wrapped = STARTED.get(factory.getSessionFactoryOptions());
+        return wrapped == null ? null : wrapped.get();
+    }
+
     void integrate(Metadata metadata, SessionFactoryImplementor factory) {
         SessionFactoryImplementor other = sessionFactory;
         if (other != null && other.isOpen()) {
@@ -147,7 +163,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
         injectServices(factory.getServiceRegistry());
         if (!ServiceDecorators.isDecorated(factory.getJdbcServices())) {
             LOG.warn(
-                    "Bulk and native statements do not invalidate the cached data that depends on their tables, because the region factory was added to the service registry directly."
+                    "Bulk and native statements do not invalidate the cached data that depends on their tables, because the region factory is wrapped, or was added to the service registry directly."
                             + " Pass it as hibernate.cache.region.factory_class instead");
         }
     }
@@ -157,7 +173,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
         if (known == null) {
             throw new CacheException(
                     "the second-level cache would serve stale data, because io.concordcache.hibernate.ConcordIntegrator did not run."
-                            + " In an uber-jar, merge the files in META-INF/services (Maven Shade: ServicesResourceTransformer); and do not wrap the region factory in another");
+                            + " In an uber-jar, merge the files in META-INF/services (Maven Shade: ServicesResourceTransformer)");
         }
         return known;
     }
@@ -191,6 +207,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
                 new ResultColumnsConverter(),
                 () -> store()::classFilter,
                 this::sessionFactory);
+        STARTED.put(options, new WeakReference<>(this));
         started = new Started(
                 options,
                 settings,

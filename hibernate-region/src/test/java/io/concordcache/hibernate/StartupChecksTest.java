@@ -10,6 +10,7 @@ import jakarta.persistence.Id;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.hibernate.SessionFactory;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.Formula;
@@ -76,19 +77,39 @@ class StartupChecksTest {
                                 "hibernate.cache.concord.store",
                                 store,
                                 "hibernate.cache.region.factory_class",
-                                otherCache(),
+                                wrap(NoCachingRegionFactory.INSTANCE),
                                 "hibernate.cache.use_query_cache",
                                 "false"),
                         EncodingsTest.Meeting.class))
                 .anyMatch(line -> line.contains("have no effect") && line.contains("wildfly.jpa.regionfactory"));
     }
 
-    /** Hibernate disables the cache for any subclass of its no-op factory. */
-    private static Object otherCache() {
+    @Test
+    void aWrappedRegionFactoryServesHits() {
+        try (SessionFactory factory = new Databases()
+                .open(
+                        Map.of(
+                                "hibernate.cache.concord.store",
+                                store,
+                                "hibernate.cache.region.factory_class",
+                                wrap(new ConcordRegionFactory())),
+                        Item.class)) {
+            factory.inTransaction(session -> session.persist(new Item(1, "old")));
+            assertThat(factory.getCache().contains(Item.class, 1L)).isTrue();
+
+            factory.inTransaction(session ->
+                    session.createMutationQuery("update Item set name = 'new'").executeUpdate());
+
+            factory.inSession(
+                    session -> assertThat(session.find(Item.class, 1L).name).isEqualTo("new"));
+        }
+    }
+
+    private static Object wrap(RegionFactory target) {
         return java.lang.reflect.Proxy.newProxyInstance(
                 RegionFactory.class.getClassLoader(),
                 new Class<?>[] {RegionFactory.class},
-                (proxy, method, arguments) -> method.invoke(NoCachingRegionFactory.INSTANCE, arguments));
+                (proxy, method, arguments) -> method.invoke(target, arguments));
     }
 
     @Test

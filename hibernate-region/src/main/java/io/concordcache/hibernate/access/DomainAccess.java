@@ -221,6 +221,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
         lock(session, key); // usually already locked
     }
 
+    /** Also locks collections and query spaces, because a wrapped region factory does not observe bulk statements. */
     @Override
     public final void removeAll(SharedSessionContractImplementor session) {
         TransactionSync.of(session).recordWrite();
