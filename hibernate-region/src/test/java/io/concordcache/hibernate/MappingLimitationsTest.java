@@ -26,6 +26,11 @@ import java.util.Map;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.BatchSize;
 import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.Filter;
+import org.hibernate.annotations.FilterDef;
+import org.hibernate.annotations.NotFound;
+import org.hibernate.annotations.NotFoundAction;
+import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.annotations.SQLSelect;
 import org.hibernate.annotations.SoftDelete;
 import org.junit.jupiter.api.Test;
@@ -74,6 +79,47 @@ class MappingLimitationsTest {
         public String toString() {
             return pet.getClass().getSimpleName();
         }
+    }
+
+    @Entity(name = "Dangling")
+    static class Dangling {
+        @Id
+        long id;
+
+        @ManyToOne
+        @NotFound(action = NotFoundAction.IGNORE)
+        Dangling other;
+    }
+
+    @Entity(name = "Deletable")
+    @SoftDelete
+    static class Deletable {
+        @Id
+        long id;
+
+        @ManyToOne
+        Deletable other;
+    }
+
+    @Entity(name = "Restricted")
+    @SQLRestriction("id >= 0")
+    static class Restricted {
+        @Id
+        long id;
+
+        @ManyToOne
+        Restricted other;
+    }
+
+    @Entity(name = "Filtered")
+    @FilterDef(name = "valid", defaultCondition = "id >= 0", applyToLoadByKey = true, autoEnabled = true)
+    @Filter(name = "valid")
+    static class Filtered {
+        @Id
+        long id;
+
+        @ManyToOne
+        Filtered other;
     }
 
     public static class UpperCase implements AttributeConverter<String, String> {
@@ -190,6 +236,22 @@ class MappingLimitationsTest {
                                 "hibernate.cache.use_query_cache",
                                 "false"),
                         type));
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Dangling.class, Deletable.class, Restricted.class, Filtered.class})
+    void aCacheableQueryFetchesAnAbsentTarget(Class<?> type) throws ReflectiveOperationException {
+        Object entity = type.getDeclaredConstructor().newInstance();
+        try (SessionFactory factory = new Databases().open(cached, type)) {
+            factory.inTransaction(session -> session.persist(entity));
+            for (int i = 0; i < 3; i++) {
+                factory.inTransaction(session -> assertThat(
+                                session.createQuery("from " + type.getSimpleName() + " e left join fetch e.other", type)
+                                        .setCacheable(true)
+                                        .list())
+                        .hasSize(1));
+            }
+        }
     }
 
     @Test

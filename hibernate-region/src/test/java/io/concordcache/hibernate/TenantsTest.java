@@ -4,6 +4,9 @@ import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.local.LocalStore;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import jakarta.persistence.ManyToOne;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -15,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.annotations.TenantId;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.hibernate.engine.jdbc.connections.spi.MultiTenantConnectionProvider;
 import org.junit.jupiter.api.AfterEach;
@@ -204,6 +208,33 @@ class TenantsTest {
         a.getCache().evict(Item.class, 1L);
 
         assertThat(name(b, "y")).isEqualTo("new");
+    }
+
+    @Entity(name = "Chain")
+    static class Chain {
+        @Id
+        long id;
+
+        @TenantId
+        String tenant;
+
+        @ManyToOne
+        Chain other;
+    }
+
+    @Test
+    void aCacheableQueryFetchesANullReferenceToATenantsEntity() {
+        open(false, Chain.class);
+        write(a, "x", session -> session.persist(new Chain()));
+        for (int i = 0; i < 3; i++) {
+            write(
+                    b,
+                    "x",
+                    session -> assertThat(session.createQuery("from Chain e left join fetch e.other", Chain.class)
+                                    .setCacheable(true)
+                                    .list())
+                            .hasSize(1));
+        }
     }
 
     private static void createSchema(Connection connection) throws SQLException {

@@ -15,13 +15,16 @@ import org.hibernate.boot.spi.SessionFactoryOptions;
 import org.hibernate.dialect.Dialect;
 import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.dialect.SQLServerDialect;
+import org.hibernate.engine.spi.FilterDefinition;
 import org.hibernate.mapping.BasicValue;
 import org.hibernate.mapping.Collection;
 import org.hibernate.mapping.Column;
 import org.hibernate.mapping.Component;
+import org.hibernate.mapping.ManyToOne;
 import org.hibernate.mapping.OneToOne;
 import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Property;
+import org.hibernate.mapping.RootClass;
 import org.hibernate.mapping.ToOne;
 import org.hibernate.mapping.Value;
 
@@ -57,11 +60,8 @@ public final class MappingLimitations {
                             .map(Property::getValue));
             for (Property property : root.getSubclassPropertyClosure()) {
                 String name = root.getEntityName() + "." + property.getName();
-                if (options.isQueryCacheEnabled() && isPolymorphic(property.getValue())) {
-                    Bindings.tables(root).map(Bindings::name).forEach(bypassedTables::add);
-                    warnings.add(
-                            name
-                                    + " is a polymorphic embeddable, which Hibernate cannot read from the query cache, so queries on its table go to the database. Map it as an entity to cache them");
+                if (options.isQueryCacheEnabled()) {
+                    checkQueryResults(name, property.getValue(), root, metadata);
                 }
                 if (isCached) {
                     Bindings.leaves(property.getValue())
@@ -82,6 +82,29 @@ public final class MappingLimitations {
                     array.getRole()
                             + " is an array, which Hibernate cannot read from a cache, so it and its owner are read from the database. Use a List");
         }
+    }
+
+    /** Hibernate omits the discriminator of an embeddable, and the foreign key of a fetch join, from a cached result. */
+    private void checkQueryResults(String name, Value value, RootClass owner, Metadata metadata) {
+        boolean mayDangle = Bindings.leaves(value)
+                .anyMatch(each -> each instanceof ManyToOne key
+                        && (key.getNotFoundAction() != null || (key.isNullable() && hasLoadFilter(key, metadata))));
+        if (mayDangle || isPolymorphic(value)) {
+            Bindings.tables(owner).map(Bindings::name).forEach(bypassedTables::add);
+            warnings.add("Hibernate cannot read " + name
+                    + " from the query cache, so queries on its table go to the database. To cache them, "
+                    + (mayDangle
+                            ? "make its column NOT NULL, without @NotFound"
+                            : "map the polymorphic embeddable as an entity"));
+        }
+    }
+
+    /** Includes the filter of {@code @TenantId}. The type that names an entity's filters differs between Hibernate versions, so any counts. */
+    private static boolean hasLoadFilter(ManyToOne reference, Metadata metadata) {
+        PersistentClass target = Bindings.target(metadata, reference);
+        return target != null
+                && !target.getFilters().isEmpty()
+                && metadata.getFilterDefinitions().values().stream().anyMatch(FilterDefinition::isAppliedToLoadByKey);
     }
 
     private void checkKey(Role role, Stream<Value> parts) {
