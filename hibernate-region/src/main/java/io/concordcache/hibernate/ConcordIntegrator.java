@@ -42,7 +42,7 @@ public final class ConcordIntegrator implements Integrator {
         sessionFactory.addObserver(new SessionFactoryObserver() {
             @Override
             public void sessionFactoryCreated(SessionFactory factory) {
-                regions.completeStartup(sessionFactory);
+                regions.cacheOf(sessionFactory).completeStartup();
             }
         });
         EventListenerRegistry events = services.requireService(EventListenerRegistry.class);

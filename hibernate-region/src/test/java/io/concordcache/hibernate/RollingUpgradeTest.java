@@ -17,6 +17,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -66,8 +67,14 @@ class RollingUpgradeTest {
             });
         }
 
+        private Object key(long id) {
+            return factory.getMetamodel().entity(product).getIdType().getJavaType() == int.class
+                    ? (Object) (int) id
+                    : (Object) id;
+        }
+
         String name(long id) {
-            return factory.fromSession(session -> String.valueOf((Object) session.find(product, id)));
+            return factory.fromSession(session -> String.valueOf((Object) session.find(product, key(id))));
         }
 
         List<String> names() {
@@ -84,7 +91,7 @@ class RollingUpgradeTest {
 
         void rename(long id, String name) {
             factory.inTransaction(session -> {
-                Object found = session.find(product, id);
+                Object found = session.find(product, key(id));
                 try {
                     product.getDeclaredMethod("rename", String.class).invoke(found, name);
                 } catch (ReflectiveOperationException e) {
@@ -136,7 +143,7 @@ class RollingUpgradeTest {
         assertThat(failed).isZero();
         URLClassLoader loader =
                 new URLClassLoader(new URL[] {home.toUri().toURL()}, getClass().getClassLoader());
-        Class<?> product = loader.loadClass("shop.Product");
+        Class<?> product = loader.loadClass(source.substring("package ".length(), source.indexOf(';')) + ".Product");
         StandardServiceRegistryBuilder registry = new StandardServiceRegistryBuilder(
                         new BootstrapServiceRegistryBuilder()
                                 .applyClassLoader(loader)
@@ -310,11 +317,52 @@ class RollingUpgradeTest {
         assertBothReadTheDatabase(start(BEFORE, UNCACHED), start(BEFORE, INVALIDATE_ONLY));
     }
 
-    @Test
-    void versionsWithDifferentKeysRunInInvalidateOnlyMode() throws Exception {
-        assertBothReadTheDatabase(
-                start(BEFORE, INVALIDATE_ONLY),
-                startFrom(source(BEFORE).replace("(usage", "(region = \"other\", usage"), INVALIDATE_ONLY));
+    static Stream<Arguments> changedKeys() {
+        String source = source(BEFORE);
+        return Stream.of(
+                Arguments.of("region name", source.replace("(usage", "(region = \"other\", usage"), Map.of()),
+                Arguments.of("class name", source.replace("package shop", "package catalog"), Map.of()),
+                Arguments.of(
+                        "identifier type",
+                        source.replace("long id;", "int id;").replace("= id;", "= (int) id;"),
+                        Map.of()),
+                Arguments.of(
+                        "natural id",
+                        source.replace("String code;", "@jakarta.persistence.Column(name = \"code\") String sku;")
+                                .replace("this.code", "this.sku"),
+                        Map.of()),
+                Arguments.of(
+                        "excluded table", source, Map.of("hibernate.cache.concord.query-excluded-tables", "Product")),
+                Arguments.of(
+                        "table in a formula",
+                        source(
+                                BEFORE
+                                        + "@org.hibernate.annotations.Formula(\"(select count(*) from Product p)\") int total;"),
+                        Map.of()),
+                Arguments.of(
+                        "cascade",
+                        source(
+                                BEFORE
+                                        + "@jakarta.persistence.ManyToOne @org.hibernate.annotations.OnDelete(action = org.hibernate.annotations.OnDeleteAction.CASCADE) Product parent;"),
+                        Map.of()));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("changedKeys")
+    @Tag("slow")
+    void versionsWithDifferentKeysRunInInvalidateOnlyMode(String change, String after, Map<String, String> settings)
+            throws Exception {
+        Map<String, String> duringDeployment = new HashMap<>(settings);
+        duringDeployment.putAll(INVALIDATE_ONLY);
+        Application old = start(BEFORE, INVALIDATE_ONLY);
+        Application next = startFrom(after, duringDeployment);
+        assertBothReadTheDatabase(old, next);
+
+        next.factory.getCache().evictAllRegions();
+        Application caching = startFrom(after, settings);
+
+        assertThat(answers(caching)).as(change).containsExactly("third", "third", "[third]");
+        assertThat(selects(caching.factory, () -> caching.name(1))).isZero();
     }
 
     private static void assertBothReadTheDatabase(Application one, Application other) {

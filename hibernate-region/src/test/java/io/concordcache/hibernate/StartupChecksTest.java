@@ -156,4 +156,32 @@ class StartupChecksTest {
             assertThat(registry.getService(RegionFactory.class)).isSameAs(chosen);
         }
     }
+
+    @Test
+    void sessionFactoriesWithDifferentEntitiesShareAServiceRegistry() {
+        try (StandardServiceRegistry registry = new StandardServiceRegistryBuilder()
+                        .applySetting("hibernate.connection.url", new Databases().url())
+                        .applySetting("hibernate.hbm2ddl.auto", "update")
+                        .applySetting("hibernate.cache.use_query_cache", "true")
+                        .applySetting("hibernate.cache.concord.store", store)
+                        .build();
+                SessionFactory first = new MetadataSources(registry)
+                        .addAnnotatedClass(Item.class)
+                        .buildMetadata()
+                        .buildSessionFactory();
+                SessionFactory second = new MetadataSources(registry)
+                        .addAnnotatedClass(VersionedItem.class)
+                        .buildMetadata()
+                        .buildSessionFactory()) {
+            first.inTransaction(session -> session.persist(new Item(1, "old")));
+            second.inTransaction(session -> session.persist(new VersionedItem(1, "other")));
+            assertThat(first.getCache().contains(Item.class, 1L)).isTrue();
+            assertThat(second.getCache().contains(VersionedItem.class, 1L)).isTrue();
+
+            first.inStatelessTransaction(session -> session.update(new Item(1, "new")));
+
+            first.inSession(
+                    session -> assertThat(session.find(Item.class, 1L).name).isEqualTo("new"));
+        }
+    }
 }

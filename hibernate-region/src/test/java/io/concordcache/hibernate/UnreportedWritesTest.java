@@ -1,6 +1,7 @@
 package io.concordcache.hibernate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.local.LocalStore;
 import jakarta.persistence.Entity;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.hibernate.LockMode;
 import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
@@ -123,6 +125,52 @@ class UnreportedWritesTest {
             session.getTransaction().rollback();
 
             factory.inSession(other -> assertThat(other.find(Item.class, 1L)).isNull());
+        }
+    }
+
+    @Test
+    void aStatelessSessionWithoutATransactionInvalidatesAfterItsFirstLockHasExpired() {
+        try (SessionFactory factory = database.open(
+                        Map.of(
+                                "hibernate.cache.concord.store",
+                                store,
+                                "hibernate.connection.autocommit",
+                                "true",
+                                "hibernate.cache.concord.lock-timeout",
+                                "1s"),
+                        Item.class);
+                StatelessSession writer = factory.openStatelessSession()) {
+            Supplier<String> query =
+                    () -> factory.fromSession(session -> session.createQuery("select name from Item", String.class)
+                            .setCacheable(true)
+                            .getSingleResult());
+            writer.insert(new Item(1, "first"));
+            writer.update(new Item(1, "second"));
+            await().until(() ->
+                    Databases.selects(factory, () -> assertThat(query.get()).isEqualTo("second")) == 0);
+
+            writer.update(new Item(1, "third"));
+
+            assertThat(query.get()).isEqualTo("third");
+        }
+    }
+
+    @Test
+    void anUpdateThatTheDatabaseCascadesInvalidatesTheChild() {
+        try (SessionFactory setup = open(Item.class, VersionedItem.class)) {
+            setup.inTransaction(session -> session.createNativeMutationQuery(
+                            "alter table Item add unique (name); alter table VersionedItem add foreign key (name) references Item (name) on update cascade")
+                    .executeUpdate());
+        }
+        try (SessionFactory factory = open(Item.class, VersionedItem.class)) {
+            factory.inTransaction(session ->
+                    List.of(new Item(1, "old"), new VersionedItem(1, "old")).forEach(session::persist));
+            assertThat(factory.getCache().contains(VersionedItem.class, 1L)).isTrue();
+
+            factory.inTransaction(session -> session.find(Item.class, 1L).name = "new");
+
+            factory.inSession(session ->
+                    assertThat(session.find(VersionedItem.class, 1L).name).isEqualTo("new"));
         }
     }
 }

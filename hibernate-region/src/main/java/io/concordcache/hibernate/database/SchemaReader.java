@@ -22,7 +22,7 @@ import org.hibernate.boot.model.relational.QualifiedTableName;
 import org.hibernate.sql.model.MutationType;
 import org.jspecify.annotations.Nullable;
 
-/** Reads delete rules and column types from JDBC metadata, because a schema from migration scripts may differ from the mapping. */
+/** Reads foreign key rules and column types from JDBC metadata, because a schema from migration scripts may differ from the mapping. */
 final class SchemaReader {
     private record TableName(
             @Nullable String catalog, @Nullable String schema, String name) {}
@@ -74,21 +74,37 @@ final class SchemaReader {
             while (keys.next()) {
                 TableName parent = new TableName(
                         keys.getString("PKTABLE_CAT"), keys.getString("PKTABLE_SCHEM"), keys.getString("PKTABLE_NAME"));
-                int rule = keys.getInt("DELETE_RULE");
-                if (rule != DatabaseMetaData.importedKeyNoAction && rule != DatabaseMetaData.importedKeyRestrict) {
-                    MutationType type =
-                            rule == DatabaseMetaData.importedKeyCascade ? MutationType.DELETE : MutationType.UPDATE;
-                    if (cascades.add(new Cascade(
-                            SqlNames.normalize(parent.name),
-                            new TableChange(SqlNames.normalize(table.name), type, null)))) {
-                        parents.add(parent);
-                    }
+                if (cascades.addAll(
+                        cascadesOf(keys, SqlNames.normalize(parent.name), SqlNames.normalize(table.name)))) {
+                    parents.add(parent);
                 }
             }
         }
         for (TableName parent : parents) {
             readCascadesInto(parent);
         }
+    }
+
+    private static List<Cascade> cascadesOf(ResultSet key, String parent, String child) throws SQLException {
+        List<Cascade> rules = new ArrayList<>();
+        Set<String> referenced = Set.of(SqlNames.normalize(key.getString("PKCOLUMN_NAME")));
+        TableChange update =
+                new TableChange(child, MutationType.UPDATE, Set.of(SqlNames.normalize(key.getString("FKCOLUMN_NAME"))));
+        if (changesTheChild(key.getInt("UPDATE_RULE")) && !key.wasNull()) { // null in Oracle
+            rules.add(new Cascade(new TableChange(parent, MutationType.UPDATE, referenced), update));
+        }
+        int onDelete = key.getInt("DELETE_RULE");
+        if (changesTheChild(onDelete)) {
+            MutationType type =
+                    onDelete == DatabaseMetaData.importedKeyCascade ? MutationType.DELETE : MutationType.UPDATE;
+            rules.add(new Cascade(
+                    new TableChange(parent, MutationType.DELETE, null), new TableChange(child, type, null)));
+        }
+        return rules;
+    }
+
+    private static boolean changesTheChild(int rule) {
+        return rule != DatabaseMetaData.importedKeyNoAction && rule != DatabaseMetaData.importedKeyRestrict;
     }
 
     private void readColumns(TableName table) throws SQLException {

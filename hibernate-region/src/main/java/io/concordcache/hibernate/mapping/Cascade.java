@@ -1,4 +1,15 @@
 package io.concordcache.hibernate.mapping;
 
-/** A foreign key with a delete rule: deleting from the parent table causes the change. */
-public record Cascade(String parent, TableChange effect) {}
+import java.util.Collections;
+import java.util.Set;
+
+/** A foreign key's delete or update rule: the database answers one change with another. */
+public record Cascade(TableChange cause, TableChange effect) {
+    public boolean isCausedBy(TableChange change) {
+        Set<String> referenced = cause.columns();
+        Set<String> written = change.columns();
+        return change.type() == cause.type()
+                && change.table().equals(cause.table())
+                && (referenced == null || written == null || !Collections.disjoint(referenced, written));
+    }
+}

@@ -71,7 +71,7 @@ public final class DependencyGraph {
                         && key.getOnDeleteAction() != OnDeleteAction.NO_ACTION
                         && key.getOnDeleteAction() != OnDeleteAction.RESTRICT)
                 .map(key -> new Cascade(
-                        Bindings.name(key.getReferencedTable()),
+                        new TableChange(Bindings.name(key.getReferencedTable()), MutationType.DELETE, null),
                         new TableChange(
                                 Bindings.name(key.getTable()),
                                 key.getOnDeleteAction() == OnDeleteAction.CASCADE
@@ -93,19 +93,22 @@ public final class DependencyGraph {
         return querySpaces.getOrDefault(table, Set.of());
     }
 
-    /** Returns what the database changes, transitively, on a delete from a table: by the mapping's rules and those that it reported. */
-    public Set<TableChange> cascadesFrom(String table, List<Cascade> reported) {
-        Set<TableChange> effects = new LinkedHashSet<>();
-        Deque<String> parents = new ArrayDeque<>(List.of(table));
-        while (!parents.isEmpty()) {
-            String parent = parents.pop();
-            Stream.concat(mappedCascades.stream(), reported.stream()).forEach(cascade -> {
-                TableChange effect = cascade.effect();
-                if (cascade.parent().equals(parent) && effects.add(effect) && effect.type() == MutationType.DELETE) {
-                    parents.add(effect.table());
-                }
-            });
+    /** Returns the transitive cascades that start at a table: by the mapping's rules and those that the database reported. */
+    public List<Cascade> cascadesFrom(String table, List<Cascade> reported) {
+        List<Cascade> rules =
+                Stream.concat(mappedCascades.stream(), reported.stream()).toList();
+        Set<Cascade> found = new LinkedHashSet<>();
+        Deque<Cascade> pending = rules.stream()
+                .filter(rule -> rule.cause().table().equals(table))
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        while (!pending.isEmpty()) {
+            Cascade next = pending.pop();
+            if (found.add(next)) {
+                rules.stream()
+                        .filter(rule -> rule.isCausedBy(next.effect()))
+                        .forEach(rule -> pending.add(new Cascade(next.cause(), rule.effect())));
+            }
         }
-        return effects;
+        return List.copyOf(found);
     }
 }

@@ -9,10 +9,7 @@ import io.concordcache.hibernate.store.StoreConnection;
 import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 
-/**
- * The services that a region factory provides to its regions. All but {@link #regionFactory} and {@link #sessionFactory} throw an {@link
- * IllegalStateException} once the factory has stopped.
- */
+/** The services that a session factory's cache provides to its regions. */
 public interface RegionContext {
     RegionFactory regionFactory();
 
@@ -21,7 +18,7 @@ public interface RegionContext {
 
     RegionSettings settings();
 
-    /** Returns the connection to the store, waiting until it is open. */
+    /** Returns the connection to the store, waiting until it is open. Throws {@link IllegalStateException} once the region factory has stopped. */
     StoreConnection store();
 
     KeyCodec keys();

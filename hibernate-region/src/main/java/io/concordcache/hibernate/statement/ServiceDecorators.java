@@ -5,11 +5,13 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.hibernate.engine.jdbc.mutation.MutationExecutor;
 import org.hibernate.engine.jdbc.mutation.spi.MutationExecutorService;
 import org.hibernate.engine.jdbc.spi.JdbcServices;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.service.Service;
 import org.hibernate.service.ServiceRegistry;
@@ -32,22 +34,6 @@ import org.jspecify.annotations.Nullable;
  * Decorates the Hibernate services that execute statements. Uses dynamic proxies, because the services' signatures differ between Hibernate versions.
  */
 public final class ServiceDecorators {
-    /** Is called on the thread that executes a statement. What a method returns runs after the statement, even if that fails. */
-    public interface Listener {
-        /** Precedes the write of one entity, or of one collection or its element. The instance is null if Hibernate has none. */
-        Runnable beforeMutation(
-                SharedSessionContractImplementor session, MutationOperationGroup operations, @Nullable Object instance);
-
-        /** Precedes an HQL, criteria or native statement. */
-        Runnable beforeBulkStatement(SharedSessionContractImplementor session, JdbcOperationQuery statement);
-
-        /** Precedes a query or a load. */
-        Runnable beforeQuery(SharedSessionContractImplementor session, JdbcOperationQuery query);
-
-        /** Follows the creation or truncation of tables. */
-        void afterSchemaReset();
-    }
-
     private interface Invocation {
         @Nullable
         Object proceed() throws Throwable;
@@ -71,15 +57,26 @@ public final class ServiceDecorators {
         }
     }
 
-    private final Listener listener;
+    private final Function<SessionFactoryImplementor, @Nullable StatementListener> listeners;
+    private final Runnable afterSchemaReset;
 
-    private ServiceDecorators(Listener listener) {
-        this.listener = listener;
+    private ServiceDecorators(
+            Function<SessionFactoryImplementor, @Nullable StatementListener> listeners, Runnable afterSchemaReset) {
+        this.listeners = listeners;
+        this.afterSchemaReset = afterSchemaReset;
     }
 
-    /** Decorates the services, unless that has been done. A session factory looks up {@link JdbcServices} before it starts its cache. */
-    public static void install(ServiceRegistryImplementor registry, Listener listener) {
-        ServiceDecorators decorators = new ServiceDecorators(listener);
+    /**
+     * Decorates the services, unless that has been done. A session factory looks up {@link JdbcServices} before it starts its cache.
+     *
+     * @param listeners returns null for a session factory without a cache
+     * @param afterSchemaReset follows the creation or truncation of tables
+     */
+    public static void install(
+            ServiceRegistryImplementor registry,
+            Function<SessionFactoryImplementor, @Nullable StatementListener> listeners,
+            Runnable afterSchemaReset) {
+        ServiceDecorators decorators = new ServiceDecorators(listeners, afterSchemaReset);
         replace(registry, JdbcServices.class, decorators::decorate);
         replace(registry, MutationExecutorService.class, decorators::decorate);
         replace(registry, SchemaManagementTool.class, decorators::decorate);
@@ -122,6 +119,10 @@ public final class ServiceDecorators {
             }
             MutationOperationGroup operations = (MutationOperationGroup) context[1];
             SharedSessionContractImplementor session = (SharedSessionContractImplementor) context[2];
+            StatementListener listener = listeners.apply(session.getFactory());
+            if (listener == null) {
+                return created;
+            }
             return proxy(
                     MutationExecutor.class,
                     created,
@@ -148,6 +149,11 @@ public final class ServiceDecorators {
         if (arguments != null && arguments[0] instanceof JdbcOperationQuery statement) {
             for (Object argument : arguments) {
                 if (argument instanceof ExecutionContext context) {
+                    StatementListener listener =
+                            listeners.apply(context.getSession().getFactory());
+                    if (listener == null) {
+                        break;
+                    }
                     return proceed(
                             invocation,
                             BulkStatements.isWrite(statement)
@@ -164,7 +170,7 @@ public final class ServiceDecorators {
                         && Stream.of(arguments)
                                 .anyMatch(each -> each instanceof TargetDescriptor target
                                         && target.getTargetTypes().contains(TargetType.DATABASE))
-                ? proceed(invocation, listener::afterSchemaReset)
+                ? proceed(invocation, afterSchemaReset)
                 : invocation.proceed();
         return proxy(SchemaManagementTool.class, tool, (method, arguments, invocation) -> switch (method) {
             case "getSchemaCreator" -> proxy(SchemaCreator.class, Objects.requireNonNull(invocation.proceed()), reset);

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.statement;
 import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.Role;
@@ -11,7 +12,6 @@ import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.transaction.TransactionSync;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,20 +28,13 @@ import org.hibernate.sql.model.MutationType;
 import org.jspecify.annotations.Nullable;
 
 /** Locks the entries and query spaces that a statement changes, before it runs. Thread-safe. */
-public final class StatementInvalidator implements ServiceDecorators.Listener {
+public final class StatementInvalidator implements StatementListener {
     private final RegionContext context;
-    private final Runnable onSchemaReset;
     private final Map<String, String> normalizedNames = new ConcurrentHashMap<>();
-    private final Map<String, Set<TableChange>> cascades = new ConcurrentHashMap<>();
+    private final Map<String, List<Cascade>> cascades = new ConcurrentHashMap<>();
 
-    public StatementInvalidator(RegionContext context, Runnable onSchemaReset) {
+    public StatementInvalidator(RegionContext context) {
         this.context = context;
-        this.onSchemaReset = onSchemaReset;
-    }
-
-    @Override
-    public void afterSchemaReset() {
-        onSchemaReset.run();
     }
 
     @Override
@@ -85,8 +78,13 @@ public final class StatementInvalidator implements ServiceDecorators.Listener {
             if (spaces.isEmpty()) {
                 anyChange().forEach(change -> lockReaders(session, change, null, null));
             }
-            MutationType type = BulkStatements.mayDelete(statement) ? MutationType.DELETE : MutationType.UPDATE;
-            spaces.forEach(space -> lock(session, new TableChange(SqlNames.normalize(space), type, null), null, null));
+            for (String space : spaces) {
+                String table = SqlNames.normalize(space);
+                lock(session, new TableChange(table, MutationType.UPDATE, null), null, null);
+                if (BulkStatements.mayDelete(statement)) {
+                    lock(session, new TableChange(table, MutationType.DELETE, null), null, null);
+                }
+            }
             lockSpaces(session, spaces);
         });
     }
@@ -113,20 +111,26 @@ public final class StatementInvalidator implements ServiceDecorators.Listener {
             @Nullable String writer,
             @Nullable EntityWrite write) {
         lockReaders(session, change, writer, write);
-        if (change.type() == MutationType.DELETE) {
-            cascadesFrom(change.table()).forEach(effect -> lockReaders(session, effect, null, null));
+        if (change.type() != MutationType.INSERT) {
+            effectsOf(change).forEach(effect -> lockReaders(session, effect, null, null));
         }
     }
 
-    private Collection<TableChange> cascadesFrom(String table) {
+    private List<TableChange> effectsOf(TableChange change) {
         DatabaseSchema schema = context.database().schema();
         if (schema == null) {
             return anyChange();
         }
         DependencyGraph graph = context.mapping().graph();
-        return graph.tables().contains(table)
-                ? cascades.computeIfAbsent(table, parent -> graph.cascadesFrom(parent, schema.cascades()))
-                : graph.cascadesFrom(table, schema.cascades());
+        List<Cascade> possible = graph.tables().contains(change.table())
+                ? cascades.computeIfAbsent(change.table(), parent -> graph.cascadesFrom(parent, schema.cascades()))
+                : graph.cascadesFrom(change.table(), schema.cascades());
+        return possible.isEmpty()
+                ? List.of()
+                : possible.stream()
+                        .filter(each -> each.isCausedBy(change))
+                        .map(Cascade::effect)
+                        .toList();
     }
 
     private void lockReaders(

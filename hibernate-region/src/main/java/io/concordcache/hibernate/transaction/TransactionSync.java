@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.CacheTransactionSynchronization;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
@@ -79,6 +80,8 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     private @Nullable LockId lock;
     /** The store's generation when the lock was first requested. */
     private long lockGeneration;
+
+    private long lockedAtNanos;
 
     public TransactionSync(
             SharedSessionContractImplementor session,
@@ -176,6 +179,9 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             locking.run();
             return () -> {};
         }
+        if (isLeftOver()) {
+            complete(true);
+        }
         boolean wasIdle = !hasChanged();
         LockRequest locks = new LockRequest(new ArrayList<>(), new LinkedHashSet<>());
         collected = locks;
@@ -198,6 +204,18 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             collected = null;
         }
         return wasIdle && !ownsTransaction && !isRegistered ? () -> complete(true) : () -> {};
+    }
+
+    /** Returns whether a stateless session without a transaction still has the lock of an earlier write, which may expire during the next. */
+    private boolean isLeftOver() {
+        return lock != null
+                && !isStateful()
+                && !isRegistered
+                && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lockedAtNanos) > timeoutMillis() / 2;
+    }
+
+    private long timeoutMillis() {
+        return session.getFactory().getCache().getRegionFactory().getTimeout();
     }
 
     @Override
@@ -399,6 +417,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         lock = id;
         if (isFirst) {
             lockGeneration = store.generation();
+            lockedAtNanos = System.nanoTime();
         }
         try {
             acquire(id, request);
@@ -425,8 +444,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     }
 
     private void acquire(LockId id, LockRequest request) {
-        wholeRegions.addAll(request.acquire(
-                store, id, session.getFactory().getCache().getRegionFactory().getTimeout()));
+        wholeRegions.addAll(request.acquire(store, id, timeoutMillis()));
     }
 
     private void proceedUnlocked(LockRequest request) {

@@ -10,14 +10,19 @@ import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.statement.StatementListener;
 import io.concordcache.raft.local.LocalStore;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.hibernate.SessionFactory;
+import org.hibernate.StatelessSession;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +42,9 @@ class DifferentialCanaryTest {
         QUERY_SPACES(Model.FORMULAS),
         SHARED_BY_TENANTS(Model.TENANTS),
         WRITTEN_STATE(Model.ALTERED_VALUES),
-        NATIVE_LOADS(Model.RESTRICTIONS);
+        NATIVE_LOADS(Model.RESTRICTIONS),
+        STATELESS_WRITES(Model.ELEMENTS),
+        FORCED_INCREMENTS(Model.JOINED);
 
         private final Model model;
 
@@ -99,6 +106,9 @@ class DifferentialCanaryTest {
                                 old.isDynamicUpdate(),
                                 (state, types) -> true,
                                 (state, types) -> true));
+            case STATELESS_WRITES ->
+                ignoreMutations(context, (session, instance) -> session instanceof StatelessSession);
+            case FORCED_INCREMENTS -> ignoreMutations(context, (session, instance) -> instance == null);
             case NATIVE_LOADS ->
                 field(mapping, "customLoaders")
                         .set(
@@ -107,6 +117,22 @@ class DifferentialCanaryTest {
                                         VisibilityEntities.Offer.class.getName(),
                                         "select * from Offer t where amount = 0"));
         }
+    }
+
+    private static void ignoreMutations(RegionContext context, BiPredicate<Object, Object> isIgnored)
+            throws ReflectiveOperationException {
+        Object real = field(context, "invalidator").get(context);
+        InvocationHandler filter = (proxy, method, arguments) ->
+                method.getName().equals("beforeMutation") && isIgnored.test(arguments[0], arguments[2])
+                        ? (Runnable) () -> {}
+                        : method.invoke(real, arguments);
+        field(context, "invalidator")
+                .set(
+                        context,
+                        Proxy.newProxyInstance(
+                                StatementListener.class.getClassLoader(),
+                                new Class<?>[] {StatementListener.class},
+                                filter));
     }
 
     private static void forget(DependencyGraph graph, Dependency.Use use) throws ReflectiveOperationException {

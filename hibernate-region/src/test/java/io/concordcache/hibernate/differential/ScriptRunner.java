@@ -4,6 +4,7 @@ import jakarta.persistence.PersistenceException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.hibernate.CacheMode;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
@@ -132,9 +133,14 @@ final class ScriptRunner {
     }
 
     private List<?> query(String hql) {
-        return session.createSelectionQuery(hql + " order by e.id", Object.class)
+        Supplier<List<?>> query = () -> session.createSelectionQuery(hql + " order by e.id", Object.class)
                 .setCacheable(true)
                 .list();
+        if (session instanceof Session stateful) { // so that each shape of result is also read from the cache
+            var unused = query.get();
+            stateful.clear();
+        }
+        return query.get();
     }
 
     private int bulk(String hql, Step step) {

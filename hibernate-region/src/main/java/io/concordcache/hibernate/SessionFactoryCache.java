@@ -1,0 +1,230 @@
+package io.concordcache.hibernate;
+
+import io.concordcache.hibernate.codec.KeyCodec;
+import io.concordcache.hibernate.codec.ValueCodec;
+import io.concordcache.hibernate.config.LockFailurePolicy;
+import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.database.DatabaseProbe;
+import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.region.TimestampsRegionImpl;
+import io.concordcache.hibernate.statement.StatementInvalidator;
+import io.concordcache.hibernate.statement.StatementListener;
+import io.concordcache.hibernate.store.JdbcOutbox;
+import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.transaction.SharedTransaction;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.log.Log;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.hibernate.boot.Metadata;
+import org.hibernate.boot.spi.SessionFactoryOptions;
+import org.hibernate.cache.CacheException;
+import org.hibernate.cache.spi.RegionFactory;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** The second-level cache of one session factory: its store connection, codecs, mapping and regions. Thread-safe. */
+final class SessionFactoryCache implements RegionContext {
+    private static final Logger LOG = Log.of(SessionFactoryCache.class);
+
+    private final RegionFactory regionFactory;
+    private final @Nullable String regionPrefix;
+    private final RegionSettings settings;
+    private final CompletableFuture<StoreConnection> connection = new CompletableFuture<>();
+    private final ValueCodec values;
+    private final KeyCodec keys;
+    private final SharedTransaction.JtaRegistry<TransactionSync> jtaTransactions =
+            new SharedTransaction.JtaRegistry<>();
+    private final StatementListener invalidator = new StatementInvalidator(this);
+    private volatile @Nullable SessionFactoryImplementor sessionFactory;
+    private volatile @Nullable LazyMapping mapping;
+    private volatile boolean isStopped;
+
+    /** Also guards the two fields below. */
+    private final List<BaseRegion> regions = new ArrayList<>();
+
+    private boolean isReady;
+    private boolean wasSchemaReset;
+
+    SessionFactoryCache(RegionFactory regionFactory, SessionFactoryOptions options, RegionSettings settings) {
+        this.regionFactory = regionFactory;
+        this.regionPrefix = options.getCacheRegionPrefix();
+        this.settings = settings;
+        values = new ValueCodec(
+                settings.namespace(),
+                options.isStructuredCacheEntriesEnabled(),
+                new ResultColumnsConverter(),
+                () -> store()::classFilter,
+                this::sessionFactory);
+        keys = new KeyCodec(values::keyMarshaller);
+    }
+
+    /** Opens the store in the background. */
+    void start() {
+        Thread opening = new Thread(this::open, "concord-hibernate-open");
+        opening.setDaemon(true);
+        opening.start();
+    }
+
+    private void open() {
+        try {
+            connection.complete(StoreConnection.open(settings));
+        } catch (RuntimeException | Error e) {
+            connection.completeExceptionally(e);
+        }
+    }
+
+    void integrate(Metadata metadata, SessionFactoryImplementor factory) {
+        sessionFactory = factory;
+        mapping = new LazyMapping(metadata, factory, settings);
+    }
+
+    LazyMapping requireIntegration() {
+        LazyMapping known = mapping;
+        if (known == null) {
+            throw new CacheException(
+                    "the second-level cache would serve stale data, because io.concordcache.hibernate.ConcordIntegrator did not run."
+                            + " In an uber-jar, merge the files in META-INF/services (Maven Shade: ServicesResourceTransformer)");
+        }
+        return known;
+    }
+
+    /**
+     * Completes the session factory's startup: waits for the store and opens the regions. During an outage, the regions
+     * are opened later.
+     *
+     * @throws CacheException if the store or a region cannot be opened, or the outbox table is required but missing
+     */
+    void completeStartup() {
+        settings().checkTables(mapping().graph().tables());
+        mapping().limitations().warnings().forEach(LOG::warn);
+        database().start();
+        StoreConnection store = store();
+        synchronized (regions) {
+            regions.forEach(BaseRegion::open);
+            isReady = true;
+            if (wasSchemaReset) {
+                clearAfterSchemaReset();
+            } else {
+                createQuerySpaces();
+            }
+        }
+        if (settings().onUnavailable() == LockFailurePolicy.OUTBOX && store.outbox() == null) {
+            store.setOutbox(JdbcOutbox.start(sessionFactory(), OutboxRow.class, store, settings()));
+        }
+    }
+
+    /** Query regions that this node has not opened need no clear: their results are older than the new query spaces. */
+    void clearAfterSchemaReset() {
+        synchronized (regions) {
+            wasSchemaReset = true;
+            if (isReady) {
+                store().clear(new LinkedHashSet<>(regions));
+                createQuerySpaces();
+            }
+        }
+    }
+
+    private void createQuerySpaces() {
+        if (sessionFactory().getCache().getTimestampsCache().getRegion() instanceof TimestampsRegionImpl timestamps) {
+            timestamps.createSpaces();
+        }
+    }
+
+    /** Opens the region now or at the end of startup. Hibernate creates some query regions lazily, on first use. */
+    <R extends BaseRegion> R register(R region) {
+        synchronized (regions) {
+            if (isReady) {
+                region.open();
+            }
+            regions.add(region);
+        }
+        return region;
+    }
+
+    @Override
+    public SessionFactoryImplementor sessionFactory() {
+        SessionFactoryImplementor known = sessionFactory;
+        if (known == null) {
+            throw new IllegalStateException("the session factory has not run its integrators yet");
+        }
+        return known;
+    }
+
+    StatementListener invalidator() {
+        return invalidator;
+    }
+
+    TransactionSync newTransactionSync(SharedSessionContractImplementor session) {
+        return new TransactionSync(session, store(), jtaTransactions);
+    }
+
+    @Override
+    public StoreConnection store() {
+        if (isStopped) {
+            throw new IllegalStateException("the region factory is not started");
+        }
+        try {
+            return connection.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof CacheException known ? known : e;
+        }
+    }
+
+    @Override
+    public String qualify(String regionName) {
+        return regionPrefix == null || regionName.startsWith(regionPrefix + ".")
+                ? regionName
+                : regionPrefix + "." + regionName;
+    }
+
+    @Override
+    public RegionFactory regionFactory() {
+        return regionFactory;
+    }
+
+    @Override
+    public RegionSettings settings() {
+        return settings;
+    }
+
+    @Override
+    public KeyCodec keys() {
+        return keys;
+    }
+
+    @Override
+    public ValueCodec values() {
+        return values;
+    }
+
+    @Override
+    public CacheMapping mapping() {
+        return requireIntegration().get().mapping();
+    }
+
+    @Override
+    public DatabaseProbe database() {
+        return requireIntegration().get().database();
+    }
+
+    /** Waits for a pending open, so that the directory and the port are free on return. */
+    void stop() {
+        synchronized (regions) {
+            regions.clear();
+            isReady = false;
+        }
+        isStopped = true;
+        var unused = connection
+                .thenAccept(StoreConnection::close)
+                .exceptionally(failure -> null)
+                .join();
+    }
+}
