@@ -14,7 +14,8 @@ public final class MarshalException extends RuntimeException {
         OTHER,
         /** The class filter rejected a class. */
         REFUSAL,
-        OF_OTHER_VERSION
+        OF_OTHER_VERSION,
+        UNREPRESENTABLE
     }
 
     private final Kind kind;
@@ -55,6 +56,16 @@ public final class MarshalException extends RuntimeException {
     /** Returns whether this exception was created by {@link #ofOtherVersion(String, Throwable)}. */
     public boolean isOfOtherVersion() {
         return kind == Kind.OF_OTHER_VERSION;
+    }
+
+    /** Returns an exception for a value that cannot be written as JSON, or would not be read back equal. */
+    public static MarshalException unrepresentable(String message, @Nullable Throwable cause) {
+        return new MarshalException(message, cause, Kind.UNREPRESENTABLE);
+    }
+
+    /** Returns whether this exception was created by {@link #unrepresentable(String, Throwable)}. */
+    public boolean isUnrepresentable() {
+        return kind == Kind.UNREPRESENTABLE;
     }
 
     /** Makes a name from untrusted bytes safe for a message by truncating it and replacing control characters. */

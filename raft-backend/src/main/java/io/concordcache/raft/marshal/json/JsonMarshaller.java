@@ -124,9 +124,9 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
         }
         throw first != null
                 ? first
-                : new MarshalException("an object of " + value.getClass() + " cannot be stored as JSON, because its"
+                : MarshalException.unrepresentable("an object of " + value.getClass() + " cannot be stored as JSON, because its"
                         + " type is not declared. Declare it as the value type of the cache, as the return type of a"
-                        + " cached method, or with ConcordCacheManager.declareValueType");
+                        + " cached method, or with ConcordCacheManager.declareValueType", null);
     }
 
     private byte[] write(Object value, Type type) {
@@ -137,12 +137,12 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
             json = codec.write(value, type);
             difference = JsonComparison.firstDifference(value, codec.read(json, 0, type));
         } catch (IOException | RuntimeException | StackOverflowError e) {
-            throw new MarshalException(refusal + ": " + firstLine(e), e);
+            throw MarshalException.unrepresentable(refusal + ": " + firstLine(e), e);
         }
         if (difference != null) {
-            throw new MarshalException(refusal + ": " + difference
+            throw MarshalException.unrepresentable(refusal + ": " + difference
                     + ". Declare the exact type with its type arguments, annotate a base type with @JsonTypeInfo,"
-                    + " or exclude the field with transient or @JsonIgnore");
+                    + " or exclude the field with transient or @JsonIgnore", null);
         }
         return new EncodingWriter(Tag.JSON, json.length + 63)
                 .writeNested(StringCodec.encode(type.getTypeName()))
