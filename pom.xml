@@ -858,6 +858,33 @@
         </plugins>
       </build>
     </profile>
+    <!-- for "tests/run compatibility": the test classes of the previous release replace those of each module -->
+    <profile>
+      <id>compatibility</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>integration-test</phase>
+                <configuration>
+                  <classesDirectory>${project.build.directory}/${project.build.finalName}.jar</classesDirectory>
+                  <testClassesDirectory>${compatibility.tests}/${project.artifactId}</testClassesDirectory>
+                  <excludesFile>${maven.multiModuleProjectDirectory}/tests/compatibility/excluded</excludesFile>
+                  <reportsDirectory>${maven.multiModuleProjectDirectory}/tests/compatibility/target/${project.artifactId}</reportsDirectory>
+                  <!-- many tests wait for elections and timeouts -->
+                  <forkCount>2</forkCount>
+                  <!-- CompatibilityCheck evaluates the reports -->
+                  <testFailureIgnore>true</testFailureIgnore>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- the console in a browser; needs Chromium -->
     <profile>
       <id>console</id>

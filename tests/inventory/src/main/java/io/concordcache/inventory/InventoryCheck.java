@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The command {@code tests/run inventory}: fails unless the reports show every test of a tier. */
 public final class InventoryCheck {
@@ -61,7 +62,11 @@ public final class InventoryCheck {
                     .map(Map.Entry::getKey)
                     .forEach(tests::add);
         }
-        Set<TestId> executed = TestReports.executed(reports);
+        // The previous release's tests have the same names as those of this release.
+        Set<TestId> executed = TestReports.executed(reports).stream()
+                .filter(execution -> !execution.report().startsWith(root.resolve(CompatibilityCheck.REPORTS)))
+                .map(TestReports.Execution::test)
+                .collect(Collectors.toSet());
         tests.stream()
                 .filter(test -> !executed.contains(test))
                 .map(TestId::toString)

@@ -1,6 +1,7 @@
 /**
  * Finds tests that no command runs. It compares the compiled test classes with the reports of a real run, so it needs
- * no model of the build's includes, excludes, profiles and conditions.
+ * no model of the build's includes, excludes, profiles and conditions. Also evaluates the reports of the previous
+ * release's tests.
  */
 @NullMarked
 package io.concordcache.inventory;
