@@ -125,7 +125,7 @@ class MembersIT {
                         assertThat(call(0, "POST", "v1/recover", "{}").body()).contains("\"leader\":\"m1\""));
         await().atMost(PATIENCE).until(() -> call(0, "GET", "health/ready", "").status() == 200);
         assertThat(call(0, "POST", "v1/recover", "{}").status()).isEqualTo(409);
-        assertThat(call(0, "POST", "v1/upgrade/finalize", "{}").body()).contains("\"featureLevel\":2");
+        assertThat(call(0, "POST", "v1/upgrade/finalize", "{}").body()).contains("\"featureLevel\":3");
         assertThat(json(0, "v1/status").get("featuresOff").getAsJsonArray()).isEmpty();
     }
 

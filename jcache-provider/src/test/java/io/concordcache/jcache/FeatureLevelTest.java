@@ -41,8 +41,8 @@ class FeatureLevelTest {
 
     @Test
     void aNewStoreStartsAtTheNewestLevel(@TempDir Path directory) {
-        assertThat(levelAfterStart("durability=memory")).isEqualTo(2);
-        assertThat(levelAfterStart("durability=disk&directory=" + directory)).isEqualTo(2);
+        assertThat(levelAfterStart("durability=memory")).isEqualTo(3);
+        assertThat(levelAfterStart("durability=disk&directory=" + directory)).isEqualTo(3);
     }
 
     @Test
@@ -85,6 +85,6 @@ class FeatureLevelTest {
         assertThat(client.execute(new Command.FenceLoads(cache)).held()).isTrue();
         await().until(() -> member.loadStamp() > 0
                 && client.loadStamp() > 0
-                && client.admin().status().featureLevel() == 2);
+                && client.admin().status().featureLevel() == 3);
     }
 }

@@ -130,7 +130,7 @@ class CommandsTest {
             assertThat(run("upgrade finalize --yes --servers " + address)).isZero();
             assertThat(store.loadStamp()).isPositive();
             assertThat(run("status --servers " + address)).isZero();
-            assertThat(out()).containsPattern("feature-level +2").doesNotContain("guarded loads");
+            assertThat(out()).containsPattern("feature-level +3").doesNotContain("guarded loads");
             assertThat(run(alter)).isZero();
             assertThat(run(alter.replace("items", "default-update-timestamps-region")))
                     .isNotZero();

@@ -18,6 +18,7 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
+import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.log.RatisLogging;
 import io.concordcache.raft.ratis.link.LinkCompression;
@@ -269,6 +270,11 @@ public final class ClientStore implements CacheStore {
     }
 
     private CompletableFuture<Applied> append(LogEntry entry) {
+        return RemovalTimestamps.append(entry, sent -> send(sent, entry.commands()), reads::recordLoadStamp);
+    }
+
+    /** @param awaited the commands whose changes this client's listeners must have received */
+    private CompletableFuture<Applied> send(LogEntry entry, List<Command> awaited) {
         Tracing.Place commit = traces.here();
         boolean isForwarded = servers.needsForwarding();
         Member asked = servers.leaderOrCurrent();
@@ -294,8 +300,8 @@ public final class ClientStore implements CacheStore {
                     }
                     return ResponseMapper.toAppendResult(response, failure);
                 })
-                .thenCompose(logged -> feeds.awaitDelivery(logged.index(), entry.commands())
-                        .thenApply(heard -> logged.applied(commit)));
+                .thenCompose(logged ->
+                        feeds.awaitDelivery(logged.index(), awaited).thenApply(heard -> logged.applied(commit)));
     }
 
     private void checkOpen() {
@@ -591,7 +597,8 @@ public final class ClientStore implements CacheStore {
 
     @Override
     public long loadStamp() {
-        return reads.loadStamp();
+        long read = reads.loadStamp();
+        return read == Stamp.ZERO ? read : Math.max(read, commit.lastStamp());
     }
 
     @Override

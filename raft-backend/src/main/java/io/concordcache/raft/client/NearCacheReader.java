@@ -17,6 +17,7 @@ import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,6 +153,17 @@ final class NearCacheReader implements EntryReader {
         LeasedNearCache.CachedRead<Entry> copy = leasedEntry(lease, leased, key);
         Entry entry = copy == null ? null : copy.entry();
         return entry != null && entry.version() == revision && entry.expiresAtMillis() == expiresAtMillis;
+    }
+
+    @Override
+    public BooleanSupplier watchAbsence(Bytes key) {
+        ClientLease from = lease;
+        LeasedNearCache.CacheView<Entry> kept = leased;
+        if (from == null || kept == null || ended || linearizable(from, kept, key) != null) {
+            return () -> false;
+        }
+        LeasedNearCache.CachedRead<Entry> miss = kept.get(key, System.nanoTime());
+        return () -> miss != null && miss.equals(leasedEntry(from, kept, key));
     }
 
     @Override

@@ -102,6 +102,8 @@ public final class WritePipeline {
             check(write);
         } else if (command instanceof Command.Batch batch) {
             batch.writes().forEach(this::check);
+        } else if (command instanceof Command.EndUpdate end) {
+            end.writes().forEach(this::check);
         } else if (command instanceof Command.SoftLock lock) {
             lock.slots().forEach(slot -> checkKey(slot.key()));
         } else if (command instanceof Command.SoftUnlock unlock) {

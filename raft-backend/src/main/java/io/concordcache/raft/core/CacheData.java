@@ -32,6 +32,9 @@ final class CacheData {
         /** Returns the rule that {@link Expiry#BY_RULE} currently refers to. */
         ExpiryRule expiryRule();
 
+        /** See {@link SoftLocks#holdsOf}. */
+        int holdsOf(LockId id, Bytes key);
+
         /** Reports an entry's expiry time. */
         void scheduleExpiry(long millis);
 
@@ -137,19 +140,24 @@ final class CacheData {
             // Eviction and touch are not writes, so they do not make a concurrent load stale.
             boolean isWrite = write.then() instanceof Mutation.Put || write.then() instanceof Mutation.Remove;
             owner.recordAbsentWrite(key, isWrite ? stamp : beforeVersion);
+            if (isWrite) {
+                revise(key);
+            }
         }
         return new Outcome(Outcome.Status.HELD, beforeVersion, returned, after == null ? 0 : after.version());
     }
 
     private boolean isStale(Bytes key, Condition when) {
-        return (when instanceof Condition.AbsentSince absent && isWrittenSince(key, absent.stamp()))
-                || (when instanceof Condition.UnwrittenSince unwritten && isWrittenSince(key, unwritten.stamp()));
+        return (when instanceof Condition.AbsentSince absent && isWrittenSince(key, absent.stamp(), 0))
+                || (when instanceof Condition.AbsentUnderSoftLock locked
+                        && isWrittenSince(key, locked.stamp(), owner.holdsOf(locked.own(), key)))
+                || (when instanceof Condition.UnwrittenSince unwritten && isWrittenSince(key, unwritten.stamp(), 0));
     }
 
-    private boolean isWrittenSince(Bytes key, long stamp) {
+    private boolean isWrittenSince(Bytes key, long stamp, int ownHolds) {
         return !owner.isUnwrittenSince(key, stamp)
                 || (bySlot != null && !owner.isUnwrittenSince(slotRangeKey(SlotSet.slotOf(key)), stamp))
-                || (guard == null ? stamp < info.id() : guard.isHeld(key) || !guard.isNewer(key, stamp + 1));
+                || (guard == null ? stamp < info.id() : guard.holds(key) > ownHolds || !guard.isNewer(key, stamp + 1));
     }
 
     /** In a partition: refuses the loads of these slots, and of others in their ranges, that began before the timestamp. */
@@ -168,7 +176,9 @@ final class CacheData {
     Outcome fenceLoads(List<Bytes> keys, long stamp) {
         if (keys.isEmpty()) {
             validator().clear(stamp);
+            reviseAll();
         }
+        keys.forEach(this::revise);
         keys.forEach(key -> owner.recordAbsentWrite(key, stamp));
         return new Outcome(Outcome.Status.HELD, 0, null, stamp);
     }
@@ -350,6 +360,38 @@ final class CacheData {
             set(key, before, after);
             recordChange(put, key, before, after, stamp, changes);
         }
+    }
+
+    /** Changes the revision of a key that may have no entry, for readers that watch its absence. */
+    private void revise(Bytes key) {
+        revisions.changing(key, entries.size());
+        revisions.changed(key);
+    }
+
+    void reviseAll() {
+        revisions.changeAll();
+        revisions.changeAll();
+    }
+
+    /** Returns whether there was an entry. The removal counts as a write only when the lock ends, so that its holder can still store a value. */
+    boolean removeUnderSoftLock(Bytes key, long stamp, List<Change> changes) {
+        Entry before = unexpiredEntry(key, stamp, changes);
+        if (before != null) {
+            remove(key, stamp, changes);
+            owner.recordAbsentWrite(key, before.version());
+        }
+        revise(key);
+        return before != null;
+    }
+
+    /** Applies a write or, if it is refused, removes the key. Returns whether it stored a value. */
+    boolean writeOrRemove(Command.Write write, long stamp, List<Change> changes) {
+        Outcome outcome = write(write, stamp, changes);
+        if (!outcome.held()) {
+            removeUnderSoftLock(write.key(), stamp, changes);
+            owner.recordAbsentWrite(write.key(), stamp);
+        }
+        return outcome.held() && outcome.afterVersion() != 0;
     }
 
     void softLock(Bytes key, long stamp, List<Change> changes) {

@@ -3,6 +3,7 @@ package io.concordcache.raft.core;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -226,7 +227,10 @@ public final class CacheMachine {
 
         @Override
         public void softLock(LockId id, long deadlineMillis, long ttlMillis, List<Slot> slots, List<Long> caches) {
-            state.restore(id, new SoftLocks.Lock(deadlineMillis, ttlMillis, slots, caches));
+            state.softLocks()
+                    .restore(
+                            id,
+                            new SoftLocks.Lock(deadlineMillis, ttlMillis, new TreeSet<>(slots), new TreeSet<>(caches)));
         }
 
         @Override

@@ -2,19 +2,14 @@ package io.concordcache.raft.core;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +50,7 @@ public final class CacheState {
     /** The duration of each holder's latest read lease, in milliseconds. */
     private final SortedMap<String, Long> leases = new TreeMap<>();
 
-    private final SoftLocks softLocks = new SoftLocks();
+    private final SoftLocks softLocks = new SoftLocks(this);
 
     private final ShardLedger shards = new ShardLedger(this);
     private final CommandReader reader;
@@ -298,7 +293,7 @@ public final class CacheState {
         if (nextDeadline > Stamp.millis(stamp)) {
             return;
         }
-        softLocks.removeExpired(Stamp.millis(stamp)).forEach(lock -> expireSoftLock(lock, stamp));
+        softLocks.expireDue(stamp);
         int left = limit;
         transfers.values().removeIf(transfer -> transfer.deadlineMillis() <= Stamp.millis(stamp));
         long next = softLocks.nextDeadline();
@@ -327,6 +322,11 @@ public final class CacheState {
                     public ExpiryRule expiryRule() {
                         CacheInfo deciding = isRegion && level >= FeatureLevel.REGION_TTL ? inForce(info) : info;
                         return deciding.definition().expiry();
+                    }
+
+                    @Override
+                    public int holdsOf(LockId id, Bytes key) {
+                        return softLocks.holdsOf(id, new Slot(info.id(), key));
                     }
 
                     @Override
@@ -451,95 +451,6 @@ public final class CacheState {
 
     SoftLocks softLocks() {
         return softLocks;
-    }
-
-    Outcome softLock(Command.SoftLock lock, long stamp, List<Change> changes) {
-        if (softLocks.hasEnded(lock.id())) {
-            return new Outcome(Outcome.Status.FAILED, 0, null, stamp);
-        }
-        if (!lock.slots().stream().allMatch(slot -> exists(slot.cacheId()))
-                || !lock.caches().stream().allMatch(this::exists)) {
-            return Outcome.NO_CACHE;
-        }
-        SoftLocks.Lock before = softLocks.get(lock.id());
-        SortedSet<Slot> slots = new TreeSet<>(before == null ? List.of() : before.slots());
-        SortedSet<Long> all = new TreeSet<>(before == null ? List.of() : before.caches());
-        for (Slot slot : lock.slots()) {
-            CacheData cache = data(slot.cacheId());
-            if (cache != null && slots.add(slot)) {
-                cache.softLock(slot.key(), stamp, changes);
-            }
-        }
-        for (long cacheId : lock.caches()) {
-            if (all.add(cacheId)) {
-                clear(cacheId, stamp, changes);
-                Objects.requireNonNull(data(cacheId)).validator().holdAll();
-            }
-        }
-        long deadline = Expiry.after(lock.ttlMillis()).deadline(Stamp.millis(stamp), Expiry.NEVER);
-        putSoftLock(lock.id(), new SoftLocks.Lock(deadline, lock.ttlMillis(), List.copyOf(slots), List.copyOf(all)));
-        return new Outcome(Outcome.Status.HELD, 0, null, stamp);
-    }
-
-    private void putSoftLock(LockId id, SoftLocks.Lock lock) {
-        softLocks.put(id, lock);
-        dueBy(lock.deadlineMillis());
-    }
-
-    /** Restores a soft lock from a snapshot. */
-    void restore(LockId id, SoftLocks.Lock lock) {
-        forEachSlot(lock, (cache, key) -> cache.validator().hold(key));
-        forEachCache(lock, cache -> cache.validator().holdAll());
-        putSoftLock(id, lock);
-    }
-
-    Outcome softUnlock(Command.SoftUnlock unlock, long stamp, List<Change> changes) {
-        SoftLocks.Lock lock = softLocks.remove(unlock.id());
-        if (lock == null) {
-            softLocks.end(unlock.id(), Stamp.millis(stamp));
-            return new Outcome(Outcome.Status.FAILED, 0, null, stamp);
-        }
-        Map<Slot, Bytes> fills = new HashMap<>();
-        unlock.fills().forEach(fill -> fills.put(fill.slot(), fill.value()));
-        for (Slot slot : lock.slots()) {
-            CacheData cache = data(slot.cacheId());
-            if (cache != null) {
-                cache.softUnlock(slot.key(), fills.get(slot), stamp, changes);
-            }
-        }
-        forEachCache(lock, cache -> cache.validator().releaseAll(stamp));
-        for (Slot mark : unlock.marks()) {
-            CacheData cache = data(mark.cacheId());
-            if (cache != null) {
-                cache.mark(mark.key(), stamp, changes);
-            }
-        }
-        return new Outcome(Outcome.Status.HELD, 0, null, stamp);
-    }
-
-    /** Expires a soft lock. Its owner may still commit, so loads are refused for another TTL. */
-    private void expireSoftLock(SoftLocks.Lock lock, long stamp) {
-        long until = Stamp.next(stamp, Expiry.after(lock.ttlMillis()).deadline(Stamp.millis(stamp), Expiry.NEVER));
-        forEachSlot(lock, (cache, key) -> cache.validator().release(key, until));
-        forEachCache(lock, cache -> cache.validator().releaseAll(until));
-    }
-
-    private void forEachSlot(SoftLocks.Lock lock, BiConsumer<CacheData, Bytes> then) {
-        for (Slot slot : lock.slots()) {
-            CacheData cache = data(slot.cacheId());
-            if (cache != null) { // null if it has since been destroyed
-                then.accept(cache, slot.key());
-            }
-        }
-    }
-
-    private void forEachCache(SoftLocks.Lock lock, Consumer<CacheData> then) {
-        for (long cacheId : lock.caches()) {
-            CacheData cache = data(cacheId);
-            if (cache != null) {
-                then.accept(cache);
-            }
-        }
     }
 
     Map<ClientId, Session> sessions() {

@@ -71,6 +71,9 @@ public sealed interface Command {
 
         @Override
         public int level() {
+            if (when instanceof Condition.AbsentUnderSoftLock) {
+                return FeatureLevel.ANNOTATION_LOCKS;
+            }
             if (when instanceof Condition.AbsentUnderLock) {
                 return FeatureLevel.PARTITIONED_CACHES;
             }
@@ -100,7 +103,12 @@ public sealed interface Command {
 
         @Override
         public void touches(Touched touched) {
-            touched.key(cacheId, key);
+            boolean isCheck = when instanceof Condition.AbsentUnderSoftLock
+                    && then instanceof Mutation.Touch
+                    && returning == Returning.NOTHING;
+            if (!isCheck) { // which must not invalidate its sender's cached miss
+                touched.key(cacheId, key);
+            }
         }
     }
 
@@ -299,7 +307,7 @@ public sealed interface Command {
         }
     }
 
-    /** Only advances the replicated clock, which expires the entries that are due. */
+    /** Only advances the replicated clock, which expires the entries that are due. From {@link FeatureLevel#ANNOTATION_LOCKS}, the {@code afterVersion} is its timestamp. */
     record Tick() implements Command {
         @Override
         public void needs(Needs needs) {
@@ -308,7 +316,8 @@ public sealed interface Command {
 
         @Override
         public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
-            return List.of(new Outcome(Outcome.Status.HELD, 0, null, 0));
+            return List.of(new Outcome(
+                    Outcome.Status.HELD, 0, null, state.level() < FeatureLevel.ANNOTATION_LOCKS ? 0 : stamp));
         }
     }
 
@@ -432,7 +441,7 @@ public sealed interface Command {
 
         @Override
         public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
-            return List.of(state.softLock(this, stamp, changes));
+            return List.of(state.softLocks().lock(this, stamp, changes));
         }
 
         @Override
@@ -477,7 +486,7 @@ public sealed interface Command {
 
         @Override
         public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
-            return List.of(state.softUnlock(this, stamp, changes));
+            return List.of(state.softLocks().unlock(this, stamp, changes));
         }
 
         @Override
@@ -489,6 +498,93 @@ public sealed interface Command {
         public void touches(Touched touched) {
             fills.forEach(fill -> touched.key(fill.slot().cacheId(), fill.slot().key()));
             marks.forEach(mark -> touched.key(mark.cacheId(), mark.key()));
+        }
+    }
+
+    /**
+     * A {@link SoftLock} in one cache that also takes plain writes, has listeners, or is partitioned. It removes the keys, also if the lock
+     * already holds them. The {@code beforeVersion} is the number of removed entries. A {@link Partition} skips the slots that refuse writes, and
+     * returns the others in the {@code beforeValue}.
+     *
+     * @param wholeCache whether to lock all keys; the sender lists those with entries, in as many commands as it needs
+     */
+    record BeginUpdate(long cacheId, LockId id, long ttlMillis, boolean wholeCache, List<Bytes> keys)
+            implements Command {
+        public BeginUpdate {
+            keys = List.copyOf(keys);
+            if (ttlMillis < 0) {
+                throw new IllegalArgumentException("lock TTL must not be negative: " + ttlMillis + " ms");
+            }
+        }
+
+        @Override
+        public int level() {
+            return FeatureLevel.ANNOTATION_LOCKS;
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            needs.role(Role.WRITE, cacheId);
+        }
+
+        @Override
+        public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
+            return List.of(state.softLocks().begin(this, stamp, changes));
+        }
+
+        @Override
+        public boolean isAtomicOverKeys() {
+            return keys.size() > 1;
+        }
+
+        @Override
+        public void touches(Touched touched) {
+            if (wholeCache) {
+                touched.cache(cacheId);
+            } else {
+                keys.forEach(key -> touched.key(cacheId, key));
+            }
+        }
+    }
+
+    /**
+     * Applies writes, and releases the lock of a {@link BeginUpdate}. Succeeds also if the lock has expired. The {@code beforeVersion} is the number
+     * of stored values; the {@code beforeValue} is as for {@link BeginUpdate}.
+     *
+     * @param writes one for each key that was locked individually, and any for other keys. One that does not apply removes its key; a {@link Mutation.Touch} leaves it unchanged
+     */
+    record EndUpdate(long cacheId, LockId id, boolean wholeCache, List<Write> writes) implements Command {
+        public EndUpdate {
+            writes = new Batch(cacheId, writes).writes();
+        }
+
+        @Override
+        public int level() {
+            return FeatureLevel.ANNOTATION_LOCKS;
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            needs.role(Role.WRITE, cacheId);
+        }
+
+        @Override
+        public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
+            return List.of(state.softLocks().end(this, stamp, changes));
+        }
+
+        @Override
+        public boolean isAtomicOverKeys() {
+            return writes.size() > 1;
+        }
+
+        @Override
+        public void touches(Touched touched) {
+            if (wholeCache) {
+                touched.cache(cacheId);
+            } else {
+                writes.forEach(write -> touched.key(cacheId, write.key()));
+            }
         }
     }
 

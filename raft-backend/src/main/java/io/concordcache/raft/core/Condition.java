@@ -65,6 +65,19 @@ public sealed interface Condition {
     }
 
     /**
+     * Like {@link AbsentSince}, but ignores one soft lock, so that its holder can store a value that nobody else has changed meanwhile. Needs
+     * {@link FeatureLevel#ANNOTATION_LOCKS}.
+     *
+     * @param own need not be held
+     */
+    record AbsentUnderSoftLock(long stamp, LockId own) implements Condition {
+        @Override
+        public boolean holds(@Nullable Entry current) {
+            return current == null;
+        }
+    }
+
+    /**
      * Holds if the entry has this version. A client may send a placeholder for a version that is not known yet, see
      * {@link #ofCommandBefore}.
      */

@@ -21,15 +21,20 @@ public final class FeatureLevel {
     /** Adds {@link Command.Sharding} and partitioned caches. */
     public static final int PARTITIONED_CACHES = 2;
 
+    /** Adds {@link Command.BeginUpdate}, {@link Command.EndUpdate} and {@link Condition.AbsentUnderSoftLock}; a {@link Command.Tick} returns its timestamp. */
+    public static final int ANNOTATION_LOCKS = 3;
+
     /** The highest level that this release supports. */
-    public static final int LATEST = GUARDED_LOADS;
+    public static final int LATEST = ANNOTATION_LOCKS;
 
     private FeatureLevel() {}
 
     /** Returns the names of this release's features that are disabled at a level; empty at {@link #LATEST}. */
     public static List<String> disabledAt(int level) {
-        return level < GUARDED_LOADS
-                ? List.of("guarded loads", "TTL changes of Hibernate regions", "partitioned caches")
-                : List.of();
+        String locks = "soft locks for cache annotations";
+        if (level < GUARDED_LOADS) {
+            return List.of("guarded loads", "TTL changes of Hibernate regions", "partitioned caches", locks);
+        }
+        return level < ANNOTATION_LOCKS ? List.of(locks) : List.of();
     }
 }

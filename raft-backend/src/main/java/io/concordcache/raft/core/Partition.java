@@ -71,6 +71,10 @@ public record Partition(
         return true;
     }
 
+    SlotSet writableAt(long stamp) {
+        return outgoing != null && outgoing.isFrozenAt(stamp) ? owned.minus(outgoing.slots) : owned;
+    }
+
     boolean acceptsWrite(Bytes key, long stamp) {
         int slot = SlotSet.slotOf(key);
         return owned.contains(slot)

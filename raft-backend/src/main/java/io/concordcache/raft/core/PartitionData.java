@@ -81,7 +81,11 @@ final class PartitionData {
     Outcome freeze(ShardCommand.Freeze freeze, long stamp) {
         Partition.Outgoing move = partition.outgoing();
         if (move == null) {
-            SlotSet slots = lowestSlots(freeze.candidates().intersection(partition.owned()), freeze.maxBytes());
+            PutFromLoadValidator guard = cache().validatorOrNull();
+            SlotSet movable = guard == null || state.level() < FeatureLevel.ANNOTATION_LOCKS
+                    ? partition.owned()
+                    : partition.owned().minus(guard.lockedSlots(stamp));
+            SlotSet slots = lowestSlots(freeze.candidates().intersection(movable), freeze.maxBytes());
             if (slots.isEmpty()) {
                 return FAILED;
             }

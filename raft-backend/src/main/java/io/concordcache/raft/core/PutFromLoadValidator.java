@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,6 +112,25 @@ final class PutFromLoadValidator {
     boolean isHeldAlone(Bytes key) {
         Held now = held.get(key);
         return now != null && now.holders == 1 && !now.contended;
+    }
+
+    /** Returns the number of locks on the key and on its cache. */
+    int holds(Bytes key) {
+        Held now = held.get(key);
+        return holdersOfAll + (now == null ? 0 : now.holders);
+    }
+
+    /** Returns the hash slots with a soft lock, or with an expired one that still refuses loads. */
+    SlotSet lockedSlots(long stamp) {
+        if (holdersOfAll > 0 || floor > stamp) {
+            return SlotSet.ALL;
+        }
+        return SlotSet.ofKeys(Stream.concat(
+                        held.keySet().stream(),
+                        lastWrites.entrySet().stream()
+                                .filter(each -> each.getValue() > stamp)
+                                .map(Map.Entry::getKey))
+                .toList());
     }
 
     boolean isHeld(Bytes key) {

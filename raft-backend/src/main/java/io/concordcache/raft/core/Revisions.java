@@ -3,7 +3,7 @@ package io.concordcache.raft.core;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Striped per-key change counters: a reader need not read a key again while its revision is unchanged. Several keys
+ * Striped per-key change counters: a reader need not read a key again while its revision is unchanged. A write of an absent key changes it too. Several keys
  * share a stripe. Single writer; any thread may read.
  *
  * <p>As in a seqlock, a revision is odd while one of its keys is being changed. It changes before the new state is

@@ -92,7 +92,7 @@ public sealed interface ShardCommand {
      * Begins a move, whose id is the epoch: the slots refuse writes until they are released or thawed, or the timeout has passed. Reads
      * and expiry go on. The {@code beforeValue} is the set of frozen slots.
      *
-     * @param candidates the move takes the lowest of these that are owned: at least one, and no more than fit {@code maxBytes}
+     * @param candidates the move takes the lowest of these that are owned and not soft-locked: at least one, and no more than fit {@code maxBytes}
      */
     record Freeze(long epoch, long partitionId, long target, SlotSet candidates, long maxBytes, long timeoutMillis)
             implements ShardCommand {

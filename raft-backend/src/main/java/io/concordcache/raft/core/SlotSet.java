@@ -1,6 +1,7 @@
 package io.concordcache.raft.core;
 
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,12 @@ public final class SlotSet {
 
     public boolean contains(int slot) {
         return bits.get(slot);
+    }
+
+    public static SlotSet ofKeys(List<Bytes> keys) {
+        BitSet slots = new BitSet();
+        keys.forEach(key -> slots.set(slotOf(key)));
+        return new SlotSet(slots);
     }
 
     public boolean containsKey(Bytes key) {

@@ -1,32 +1,31 @@
 package io.concordcache.raft.core;
 
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The soft locks that transactions hold on keys and whole caches, by id. A lock is released by
- * {@link Command.SoftUnlock}, or expires. The owner of an expired lock may still commit, so loads of its keys are
+ * {@link Command.SoftUnlock} or {@link Command.EndUpdate}, or expires. The owner of an expired lock may still commit, so loads of its keys are
  * refused for another TTL.
  */
 final class SoftLocks {
     /** How long, on the replicated clock, the id of an expired or cancelled lock cannot be reused. */
     static final long ENDED_MILLIS = 600_000;
 
-    /** The keys and caches locked by one transaction. */
-    record Lock(long deadlineMillis, long ttlMillis, List<Slot> slots, List<Long> caches) {
-        Lock {
-            slots = List.copyOf(slots);
-            caches = List.copyOf(caches);
-        }
-    }
+    /** The keys and caches locked by one transaction. The sets grow in place. */
+    record Lock(long deadlineMillis, long ttlMillis, SortedSet<Slot> slots, SortedSet<Long> caches) {}
 
     private record ExpiryKey(long deadlineMillis, LockId id) implements Comparable<ExpiryKey> {
         private static final Comparator<ExpiryKey> ORDER =
@@ -38,6 +37,7 @@ final class SoftLocks {
         }
     }
 
+    private final CacheState state;
     private final SortedMap<LockId, Lock> locks = new TreeMap<>();
     private final TreeSet<ExpiryKey> due = new TreeSet<>();
     /**
@@ -46,8 +46,16 @@ final class SoftLocks {
      */
     private final Map<LockId, Long> ended = new LinkedHashMap<>();
 
-    SortedMap<LockId, Lock> locks() {
-        return locks;
+    SoftLocks(CacheState state) {
+        this.state = state;
+    }
+
+    /** Returns a copy of the locks that another thread may read. */
+    SortedMap<LockId, Lock> copy() {
+        SortedMap<LockId, Lock> copy = new TreeMap<>(locks);
+        copy.replaceAll((id, lock) ->
+                new Lock(lock.deadlineMillis, lock.ttlMillis, new TreeSet<>(lock.slots), new TreeSet<>(lock.caches)));
+        return copy;
     }
 
     /** Returns the expired and cancelled lock ids, oldest first. */
@@ -55,23 +63,20 @@ final class SoftLocks {
         return ended;
     }
 
-    @Nullable
-    Lock get(LockId id) {
-        return locks.get(id);
+    /** Returns how often a lock holds a key: individually, and with its cache. */
+    int holdsOf(LockId id, Slot slot) {
+        Lock lock = locks.get(id);
+        return lock == null ? 0 : (lock.slots.contains(slot) ? 1 : 0) + (lock.caches.contains(slot.cacheId()) ? 1 : 0);
     }
 
-    boolean hasEnded(LockId id) {
-        return ended.containsKey(id);
-    }
-
-    void put(LockId id, Lock lock) {
+    private void put(LockId id, Lock lock) {
         remove(id);
         locks.put(id, lock);
         due.add(new ExpiryKey(lock.deadlineMillis, id));
+        state.dueBy(lock.deadlineMillis);
     }
 
-    @Nullable
-    Lock remove(LockId id) {
+    private @Nullable Lock remove(LockId id) {
         Lock lock = locks.remove(id);
         if (lock != null) {
             due.remove(new ExpiryKey(lock.deadlineMillis, id));
@@ -80,7 +85,7 @@ final class SoftLocks {
     }
 
     /** Records that a lock with this id must no longer be acquired. */
-    void end(LockId id, long nowMillis) {
+    private void markEnded(LockId id, long nowMillis) {
         Iterator<Long> oldest = ended.values().iterator();
         while (oldest.hasNext() && oldest.next() <= nowMillis) {
             oldest.remove();
@@ -97,17 +102,160 @@ final class SoftLocks {
         return due.isEmpty() ? Expiry.NEVER : due.first().deadlineMillis;
     }
 
-    /** Removes and returns the expired locks, earliest first. */
-    List<Lock> removeExpired(long nowMillis) {
-        List<Lock> over = new ArrayList<>();
-        while (nextDeadline() <= nowMillis) {
+    void expireDue(long stamp) {
+        while (nextDeadline() <= Stamp.millis(stamp)) {
             LockId id = due.first().id;
-            Lock lock = remove(id);
-            if (lock != null) {
-                over.add(lock);
-            }
-            end(id, nowMillis);
+            expire(Objects.requireNonNull(remove(id)), stamp);
+            markEnded(id, Stamp.millis(stamp));
         }
-        return over;
+    }
+
+    /** Creates a lock that holds nothing, or restarts the TTL of the existing one. */
+    private Lock renew(LockId id, long ttlMillis, long stamp) {
+        Lock before = locks.get(id);
+        Lock lock = new Lock(
+                Expiry.after(ttlMillis).deadline(Stamp.millis(stamp), Expiry.NEVER),
+                ttlMillis,
+                before == null ? new TreeSet<>() : before.slots,
+                before == null ? new TreeSet<>() : before.caches);
+        put(id, lock);
+        return lock;
+    }
+
+    Outcome lock(Command.SoftLock request, long stamp, List<Change> changes) {
+        if (ended.containsKey(request.id())) {
+            return new Outcome(Outcome.Status.FAILED, 0, null, stamp);
+        }
+        if (!request.slots().stream().allMatch(slot -> state.exists(slot.cacheId()))
+                || !request.caches().stream().allMatch(state::exists)) {
+            return Outcome.NO_CACHE;
+        }
+        Lock lock = renew(request.id(), request.ttlMillis(), stamp);
+        for (Slot slot : request.slots()) {
+            CacheData cache = state.data(slot.cacheId());
+            if (cache != null && lock.slots.add(slot)) {
+                cache.softLock(slot.key(), stamp, changes);
+            }
+        }
+        for (long cacheId : request.caches()) {
+            if (lock.caches.add(cacheId)) {
+                state.clear(cacheId, stamp, changes);
+                Objects.requireNonNull(state.data(cacheId)).validator().holdAll();
+            }
+        }
+        return new Outcome(Outcome.Status.HELD, 0, null, stamp);
+    }
+
+    Outcome begin(Command.BeginUpdate update, long stamp, List<Change> changes) {
+        CacheData cache = state.data(update.cacheId());
+        if (cache == null) {
+            return Outcome.NO_CACHE;
+        }
+        if (ended.containsKey(update.id())) {
+            return new Outcome(Outcome.Status.FAILED, 0, null, stamp);
+        }
+        SlotSet writable = writableSlots(update.cacheId(), stamp);
+        List<Bytes> keys = update.keys().stream().filter(writable::containsKey).toList();
+        if (update.wholeCache() ? writable.isEmpty() : keys.isEmpty()) {
+            return applied(update.cacheId(), writable, 0, stamp);
+        }
+        Lock lock = renew(update.id(), update.ttlMillis(), stamp);
+        if (update.wholeCache() && lock.caches.add(update.cacheId())) {
+            cache.validator().holdAll();
+            cache.reviseAll();
+        }
+        int removed = 0;
+        for (Bytes key : keys) {
+            if (!lock.caches.contains(update.cacheId()) && lock.slots.add(new Slot(update.cacheId(), key))) {
+                cache.validator().hold(key);
+            }
+            removed += cache.removeUnderSoftLock(key, stamp, changes) ? 1 : 0;
+        }
+        return applied(update.cacheId(), writable, removed, stamp);
+    }
+
+    Outcome end(Command.EndUpdate update, long stamp, List<Change> changes) {
+        CacheData cache = state.data(update.cacheId());
+        if (cache == null) {
+            return Outcome.NO_CACHE;
+        }
+        SlotSet writable = writableSlots(update.cacheId(), stamp);
+        int stored = 0;
+        for (Command.Write write : update.writes()) {
+            if (writable.containsKey(write.key()) && !(write.then() instanceof Mutation.Touch)) {
+                stored += cache.writeOrRemove(write, stamp, changes) ? 1 : 0;
+            }
+        }
+        unlock(new Command.SoftUnlock(update.id(), List.of(), List.of()), stamp, changes);
+        if (update.wholeCache()) {
+            cache.fenceLoads(List.of(), stamp); // in case the lock has expired
+        }
+        return applied(update.cacheId(), writable, stored, stamp);
+    }
+
+    private SlotSet writableSlots(long cacheId, long stamp) {
+        Partition partition = state.shards().partition(cacheId);
+        return partition == null ? SlotSet.ALL : partition.writableAt(stamp);
+    }
+
+    private static Outcome applied(long cacheId, SlotSet writable, int count, long stamp) {
+        return new Outcome(
+                Outcome.Status.HELD, count, Partition.isPartitionId(cacheId) ? writable.toBytes() : null, stamp);
+    }
+
+    /** Restores a soft lock from a snapshot. */
+    void restore(LockId id, Lock lock) {
+        forEachSlot(lock, (cache, key) -> cache.validator().hold(key));
+        forEachCache(lock, cache -> cache.validator().holdAll());
+        put(id, lock);
+    }
+
+    Outcome unlock(Command.SoftUnlock unlock, long stamp, List<Change> changes) {
+        Lock lock = remove(unlock.id());
+        if (lock == null) {
+            markEnded(unlock.id(), Stamp.millis(stamp));
+            return new Outcome(Outcome.Status.FAILED, 0, null, stamp);
+        }
+        Map<Slot, Bytes> fills = new HashMap<>();
+        unlock.fills().forEach(fill -> fills.put(fill.slot(), fill.value()));
+        for (Slot slot : lock.slots()) {
+            CacheData cache = state.data(slot.cacheId());
+            if (cache != null) {
+                cache.softUnlock(slot.key(), fills.get(slot), stamp, changes);
+            }
+        }
+        forEachCache(lock, cache -> cache.validator().releaseAll(stamp));
+        for (Slot mark : unlock.marks()) {
+            CacheData cache = state.data(mark.cacheId());
+            if (cache != null) {
+                cache.mark(mark.key(), stamp, changes);
+            }
+        }
+        return new Outcome(Outcome.Status.HELD, 0, null, stamp);
+    }
+
+    /** Expires a soft lock. Its owner may still commit, so loads are refused for another TTL. */
+    private void expire(Lock lock, long stamp) {
+        long until = Stamp.next(stamp, Expiry.after(lock.ttlMillis()).deadline(Stamp.millis(stamp), Expiry.NEVER));
+        forEachSlot(lock, (cache, key) -> cache.validator().release(key, until));
+        forEachCache(lock, cache -> cache.validator().releaseAll(until));
+    }
+
+    private void forEachSlot(Lock lock, BiConsumer<CacheData, Bytes> then) {
+        for (Slot slot : lock.slots()) {
+            CacheData cache = state.data(slot.cacheId());
+            if (cache != null) { // null if it has since been destroyed
+                then.accept(cache, slot.key());
+            }
+        }
+    }
+
+    private void forEachCache(Lock lock, Consumer<CacheData> then) {
+        for (long cacheId : lock.caches()) {
+            CacheData cache = state.data(cacheId);
+            if (cache != null) {
+                then.accept(cache);
+            }
+        }
     }
 }

@@ -126,7 +126,7 @@ public final class StateView implements AutoCloseable {
                 guards.put(data.info().id(), guard.copy());
             }
         }
-        softLocks = new TreeMap<>(state.softLocks().locks());
+        softLocks = state.softLocks().copy();
         endedLocks = new LinkedHashMap<>(state.softLocks().ended());
     }
 
@@ -267,7 +267,12 @@ public final class StateView implements AutoCloseable {
     private <X extends Exception> void visitSoftLocks(Visitor<X> visitor) throws X {
         for (Map.Entry<LockId, SoftLocks.Lock> of : softLocks.entrySet()) {
             SoftLocks.Lock lock = of.getValue();
-            visitor.softLock(of.getKey(), lock.deadlineMillis(), lock.ttlMillis(), lock.slots(), lock.caches());
+            visitor.softLock(
+                    of.getKey(),
+                    lock.deadlineMillis(),
+                    lock.ttlMillis(),
+                    List.copyOf(lock.slots()),
+                    List.copyOf(lock.caches()));
         }
         for (Map.Entry<Long, PutFromLoadValidator> of : guards.entrySet()) {
             for (Bytes key : of.getValue().contended()) {

@@ -5,6 +5,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
@@ -323,5 +324,17 @@ public interface CacheStore extends AutoCloseable {
     interface Subscription extends AutoCloseable {
         @Override
         void close();
+    }
+
+    /** Returns the lowest feature level of the shards that may hold a cache's keys. Blocks and fails like a linearizable read. */
+    default int featureLevel(long cacheId) {
+        try {
+            return shardState().level();
+        } catch (RequestRejectedException e) {
+            if (e.reason() == RequestRejectedException.Reason.NOT_UNDERSTOOD) {
+                return FeatureLevel.INITIAL;
+            }
+            throw e;
+        }
     }
 }

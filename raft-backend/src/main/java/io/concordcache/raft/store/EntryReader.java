@@ -2,6 +2,8 @@ package io.concordcache.raft.store;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Expiry;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Performs repeated reads of one cache of a {@link CacheStore}. Thread-safe. */
@@ -34,6 +36,16 @@ public interface EntryReader extends AutoCloseable {
      */
     default @Nullable Entry copy(Bytes key, ReadLevel level) {
         return null;
+    }
+
+    /**
+     * Starts watching a key that has no entry. May block for a read.
+     *
+     * @return tells without blocking that nobody has written, removed or locked the key since; false if that is unknown
+     */
+    default BooleanSupplier watchAbsence(Bytes key) {
+        long revision = revision(key);
+        return () -> revision != NO_REVISION && isAt(key, revision, Expiry.NEVER, ReadLevel.LINEARIZABLE);
     }
 
     /** Returns the number of reads served from the near cache; 0 if there is no near cache. */

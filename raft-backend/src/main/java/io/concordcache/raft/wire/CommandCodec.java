@@ -68,14 +68,19 @@ public final class CommandCodec {
     /** Returns an upper bound on the command's encoded size. */
     public static long sizeBound(Command command) {
         if (command instanceof Command.Write write) {
-            return (long) OVERHEAD + write.key().length() + valueLength(write);
+            int lockId = write.when() instanceof Condition.AbsentUnderSoftLock ? 2 * Long.BYTES : 0;
+            return (long) OVERHEAD + lockId + write.key().length() + valueLength(write);
         }
         if (command instanceof Command.Batch batch) {
             long size = OVERHEAD;
             for (Command.Write write : batch.writes()) {
-                size += (long) OVERHEAD + write.key().length() + valueLength(write);
+                size += sizeBound(write);
             }
             return size;
+        }
+        if (command instanceof Command.EndUpdate end) {
+            return OVERHEAD
+                    + end.writes().stream().mapToLong(CommandCodec::sizeBound).sum();
         }
         if (command instanceof Command.Part part) {
             return (long) OVERHEAD + part.content().length();
@@ -231,7 +236,9 @@ public final class CommandCodec {
         INVALIDATE,
         SET_LEVEL,
         FENCE_LOADS,
-        SHARDING
+        SHARDING,
+        BEGIN_UPDATE,
+        END_UPDATE
     }
 
     private enum ConditionTag {
@@ -241,7 +248,8 @@ public final class CommandCodec {
         VERSION_IS,
         ABSENT_SINCE,
         UNWRITTEN_SINCE,
-        ABSENT_UNDER_LOCK
+        ABSENT_UNDER_LOCK,
+        ABSENT_UNDER_SOFT_LOCK
     }
 
     private enum MutationTag {
@@ -325,6 +333,19 @@ public final class CommandCodec {
             EnumCodec.write(out, CommandTag.FENCE_LOADS);
             out.writeLong(fence.cacheId());
             FieldCodec.writeList(out, fence.keys(), ByteWriter::writeBytes);
+        } else if (command instanceof Command.BeginUpdate begin) {
+            EnumCodec.write(out, CommandTag.BEGIN_UPDATE);
+            out.writeLong(begin.cacheId());
+            writeLockId(out, begin.id());
+            out.writeVarLong(begin.ttlMillis());
+            out.writeByte(begin.wholeCache() ? 1 : 0);
+            FieldCodec.writeList(out, begin.keys(), ByteWriter::writeBytes);
+        } else if (command instanceof Command.EndUpdate end) {
+            EnumCodec.write(out, CommandTag.END_UPDATE);
+            out.writeLong(end.cacheId());
+            FieldCodec.writeList(out, end.writes(), CommandCodec::writeKeyed);
+            writeLockId(out, end.id());
+            out.writeByte(end.wholeCache() ? 1 : 0);
         } else if (command instanceof Command.Sharding sharding) {
             EnumCodec.write(out, CommandTag.SHARDING);
             ShardCodec.writeStep(out, sharding.step());
@@ -360,6 +381,17 @@ public final class CommandCodec {
             case SET_LEVEL -> new Command.SetLevel(in.readByte());
             case FENCE_LOADS -> new Command.FenceLoads(in.readLong(), FieldCodec.readList(in, ByteReader::readBytes));
             case SHARDING -> new Command.Sharding(ShardCodec.readStep(in));
+            case BEGIN_UPDATE ->
+                new Command.BeginUpdate(
+                        in.readLong(),
+                        readLockId(in),
+                        in.readVarLong(),
+                        in.readByte() != 0,
+                        FieldCodec.readList(in, ByteReader::readBytes));
+            case END_UPDATE -> {
+                Command.Batch batch = readBatch(in);
+                yield new Command.EndUpdate(batch.cacheId(), readLockId(in), in.readByte() != 0, batch.writes());
+            }
             case INVALIDATE -> new Command.Invalidate(readSlot(in));
         };
     }
@@ -471,6 +503,10 @@ public final class CommandCodec {
         } else if (condition instanceof Condition.UnwrittenSince since) {
             EnumCodec.write(out, ConditionTag.UNWRITTEN_SINCE);
             out.writeLong(since.stamp());
+        } else if (condition instanceof Condition.AbsentUnderSoftLock locked) {
+            EnumCodec.write(out, ConditionTag.ABSENT_UNDER_SOFT_LOCK);
+            out.writeLong(locked.stamp());
+            writeLockId(out, locked.own());
         } else if (condition instanceof Condition.AbsentUnderLock) {
             EnumCodec.write(out, ConditionTag.ABSENT_UNDER_LOCK);
         } else {
@@ -486,6 +522,7 @@ public final class CommandCodec {
             case ABSENT_SINCE -> new Condition.AbsentSince(in.readLong());
             case UNWRITTEN_SINCE -> new Condition.UnwrittenSince(in.readLong());
             case ABSENT_UNDER_LOCK -> new Condition.AbsentUnderLock();
+            case ABSENT_UNDER_SOFT_LOCK -> new Condition.AbsentUnderSoftLock(in.readLong(), readLockId(in));
             case VERSION_IS -> new Condition.VersionIs(in.readLong());
         };
     }

@@ -90,11 +90,12 @@ public final class SnapshotCodec {
 
     /**
      * Like {@link #write(StateView, String, OutputStream)}, but in version 1, which all releases read and which
-     * contains all entries. A {@link StateView#isSharded sharded} state does not have all entries, so it keeps its version, which older
+     * contains all entries. A {@link StateView#isSharded sharded} state does not have all entries, so it has version 2, which older
      * releases refuse, and lists its partitions without their contents.
      */
     public static long writeBackup(StateView view, String cluster, OutputStream out) throws IOException {
-        return write(view, cluster, view.isSharded() ? view.level() : FeatureLevel.INITIAL, false, out);
+        return write(
+                view, cluster, view.isSharded() ? FeatureLevel.PARTITIONED_CACHES : FeatureLevel.INITIAL, false, out);
     }
 
     /** Supplies the records of a snapshot. */
@@ -299,7 +300,7 @@ public final class SnapshotCodec {
         public void level(int level, long historyFloor) throws IOException {
             if (version > FeatureLevel.INITIAL) {
                 begin(Tag.LEVEL);
-                content.writeByte(level);
+                content.writeByte(Math.min(level, version));
                 content.writeLong(historyFloor);
                 flush();
             }

@@ -104,6 +104,8 @@ class NeedsTest {
                 new Command.SoftUnlock(LOCK, List.of(new Command.Fill(SLOT, KEY)), List.of(new Slot(8, KEY))),
                 List.of("any", "WRITE 7", "WRITE 8"));
         all.put(new Command.PutFromLoad(SLOT, 1, KEY), List.of("WRITE 7"));
+        all.put(new Command.BeginUpdate(7, new LockId(1, 1), 1, true, List.of()), List.of("WRITE 7"));
+        all.put(new Command.EndUpdate(7, new LockId(1, 1), true, List.of()), List.of("WRITE 7"));
         all.put(new Command.FenceLoads(7), List.of("WRITE 7"));
         all.put(new Command.SetLevel(2), List.of("member"));
         all.put(new Command.Invalidate(SLOT), List.of("WRITE 7"));

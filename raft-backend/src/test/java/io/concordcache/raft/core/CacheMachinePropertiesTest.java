@@ -115,7 +115,13 @@ class CacheMachinePropertiesTest {
         Map<List<?>, Remembered> all = new HashMap<>();
         for (LogEntry entry : log) {
             all.values().removeIf(one -> !one.isStill());
-            boolean quiet = machine.apply(entry).changes().isEmpty();
+            // The removal of an absent key changes its revision too.
+            boolean quiet = machine.apply(entry).changes().isEmpty()
+                    && entry.commands().stream()
+                            .noneMatch(command -> command instanceof Command.Batch
+                                    || command instanceof Command.Part
+                                    || (command instanceof Command.Write write
+                                            && !(write.then() instanceof Mutation.Touch)));
             for (Remembered one : all.values()) {
                 boolean same = Objects.equals(one.reader.get(one.key), one.entry);
                 assertThat(one.isStill()).isIn(false, same).isIn(true, same && quiet);

@@ -19,6 +19,11 @@ class RevisionsTest {
                 new CacheInfo(1, CacheDefinition.named("c")),
                 new CacheData.Owner() {
                     @Override
+                    public int holdsOf(LockId id, Bytes key) {
+                        return 0;
+                    }
+
+                    @Override
                     public ExpiryRule expiryRule() {
                         return ExpiryRule.ETERNAL;
                     }

@@ -135,7 +135,7 @@ class BadSnapshotsIT extends FilesFixture {
     void aSnapshotOfANewerReleaseIsRefused() throws IOException {
         stopped(alone(50));
         Damage.OF_A_NEWER_FORMAT.apply(directory());
-        refuses(alone(50), "snapshot.", "feature level above 2", "start the newer release");
+        refuses(alone(50), "snapshot.", "feature level above 3", "start the newer release");
     }
 
     @Test

@@ -152,7 +152,7 @@ public final class LocalShards implements AutoCloseable {
     /** Starts a group without adding it, and returns its servers. */
     List<Member> start(String name) {
         Shard shard = new Shard();
-        shard.store.execute(new Command.SetLevel(FeatureLevel.PARTITIONED_CACHES));
+        shard.store.execute(new Command.SetLevel(FeatureLevel.LATEST));
         shards.put(name, shard);
         return servers(name);
     }

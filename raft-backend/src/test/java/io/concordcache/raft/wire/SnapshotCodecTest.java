@@ -186,9 +186,9 @@ class SnapshotCodecTest {
     @Test
     void aNewerVersionIsRefused() throws Exception {
         byte[] bytes = write(sample());
-        bytes[SnapshotCodec.MAGIC.length] = 3;
+        bytes[SnapshotCodec.MAGIC.length] = SnapshotCodec.VERSION + 1;
         assertThat(SnapshotCodec.isTooNew(file(bytes))).as("damaged").isFalse();
-        refuses(withDigest(bytes), "format version 3");
+        refuses(withDigest(bytes), "format version " + (SnapshotCodec.VERSION + 1));
         assertThat(SnapshotCodec.isTooNew(file(withDigest(bytes)))).isTrue();
     }
 

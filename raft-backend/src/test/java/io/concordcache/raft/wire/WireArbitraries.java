@@ -43,6 +43,10 @@ final class WireArbitraries {
         all.put(Condition.Absent.class, Arbitraries.just(Condition.ABSENT));
         all.put(Condition.Present.class, Arbitraries.just(Condition.PRESENT));
         all.put(Condition.AbsentSince.class, Arbitraries.longs().map(Condition.AbsentSince::new));
+        all.put(
+                Condition.AbsentUnderSoftLock.class,
+                Arbitraries.longs()
+                        .map(stamp -> new Condition.AbsentUnderSoftLock(stamp, new LockId(~stamp, Long.MAX_VALUE))));
         all.put(Condition.AbsentUnderLock.class, Arbitraries.just(new Condition.AbsentUnderLock()));
         all.put(Condition.UnwrittenSince.class, Arbitraries.longs().map(Condition.UnwrittenSince::new));
         all.put(Condition.VersionIs.class, Arbitraries.longs().map(Condition.VersionIs::new));
@@ -72,6 +76,18 @@ final class WireArbitraries {
         all.put(
                 Command.FenceLoads.class,
                 Combinators.combine(ids, bytes().list().ofMaxSize(3)).as(Command.FenceLoads::new));
+        all.put(
+                Command.BeginUpdate.class,
+                Combinators.combine(
+                                ids, Arbitraries.of(true, false), bytes().list().ofMaxSize(3))
+                        .as((id, isWhole, keys) ->
+                                new Command.BeginUpdate(id, new LockId(~id, 1), 30_000, isWhole, keys)));
+        all.put(
+                Command.EndUpdate.class,
+                all.get(Command.Batch.class)
+                        .map(Command.Batch.class::cast)
+                        .map(batch -> new Command.EndUpdate(
+                                batch.cacheId(), new LockId(-1, 2), batch.cacheId() % 2 == 0, batch.writes())));
         all.put(Command.SetLevel.class, Arbitraries.just(new Command.SetLevel(2)));
         all.put(Command.Sharding.class, Arbitraries.of(ShardSamples.STEPS).map(Command.Sharding::new));
         all.put(Command.Tick.class, Arbitraries.just(new Command.Tick()));

@@ -71,6 +71,8 @@ final class WriteCost {
             add(write);
         } else if (command instanceof Command.Batch batch) {
             batch.writes().forEach(this::add);
+        } else if (command instanceof Command.EndUpdate end) {
+            end.writes().forEach(this::add);
         } else if (command instanceof Command.PutFromLoad put) {
             store(put.slot().cacheId(), put.slot().key(), put.value(), Condition.ANY);
         } else if (command instanceof Command.SoftUnlock unlock) {

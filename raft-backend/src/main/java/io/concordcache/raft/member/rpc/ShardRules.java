@@ -50,6 +50,8 @@ final class ShardRules {
         boolean checksOwnership = command instanceof Command.Write
                 || command instanceof Command.Batch
                 || command instanceof Command.FenceLoads
+                || command instanceof Command.BeginUpdate
+                || command instanceof Command.EndUpdate
                 || command instanceof Command.LockKey;
         Command.Touched check = new Command.Touched() {
             @Override

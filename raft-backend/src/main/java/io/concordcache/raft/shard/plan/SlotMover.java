@@ -38,7 +38,10 @@ final class SlotMover {
         if (!outcome.held()) {
             throw new StepFailedException(
                     "shard '" + shard.name() + "' refused the step "
-                            + step.getClass().getSimpleName(),
+                            + step.getClass().getSimpleName()
+                            + (step instanceof ShardCommand.Freeze
+                                    ? "; slots move only while no transaction has a soft lock in them, so it is retried"
+                                    : ""),
                     null);
         }
         return outcome;

@@ -5,9 +5,11 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RequestRejectedException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a partitioned cache through one near cache per shard, each under that shard's lease. Thread-safe. */
@@ -107,6 +109,16 @@ final class RoutedReader implements EntryReader {
     public boolean isAt(Bytes key, long revision, long expiresAtMillis, ReadLevel level) {
         EntryReader reader = ofOwner(key);
         return reader != null && reader.isAt(key, revision, expiresAtMillis, level);
+    }
+
+    @Override
+    public BooleanSupplier watchAbsence(Bytes key) {
+        EntryReader reader = ofOwner(key);
+        try {
+            return reader == null ? () -> false : reader.watchAbsence(key);
+        } catch (RequestRejectedException e) {
+            return () -> false; // the slot has moved
+        }
     }
 
     @Override

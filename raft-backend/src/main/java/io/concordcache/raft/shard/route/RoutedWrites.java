@@ -17,14 +17,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class RoutedWrites {
     private static final Outcome NO_CACHE = new Outcome(Outcome.Status.NO_CACHE, 0, null, 0);
-    private static final Outcome DONE = new Outcome(Outcome.Status.HELD, 0, null, 0);
 
     private final SlotRouter router;
     private final long partitionId;
@@ -53,6 +51,10 @@ final class RoutedWrites {
             return lock.cacheId();
         } else if (command instanceof Command.UnlockKey unlock) {
             return unlock.cacheId();
+        } else if (command instanceof Command.BeginUpdate begin) {
+            return begin.cacheId();
+        } else if (command instanceof Command.EndUpdate end) {
+            return end.cacheId();
         } else if (command instanceof Command.Clear clear) {
             return clear.cacheId();
         }
@@ -72,11 +74,38 @@ final class RoutedWrites {
         } else if (command instanceof Command.Batch batch) {
             return new SplitBatch(batch.writes(), stamps, retry).send();
         } else if (command instanceof Command.FenceLoads fence) {
-            Set<Integer> slots = fence.keys().stream().map(SlotSet::slotOf).collect(Collectors.toSet());
             return cover(
-                    slots.isEmpty() ? SlotSet.ALL : SlotSet.where(slots::contains),
-                    share -> fence(fence, share),
-                    false,
+                    fence.keys().isEmpty() ? SlotSet.ALL : SlotSet.ofKeys(fence.keys()),
+                    (shard, share) -> fence(fence, share),
+                    null,
+                    retry);
+        } else if (command instanceof Command.BeginUpdate begin) {
+            return cover(
+                    begin.wholeCache() ? SlotSet.ALL : SlotSet.ofKeys(begin.keys()),
+                    (shard, share) -> new Command.BeginUpdate(
+                            partitionId,
+                            begin.id(),
+                            begin.ttlMillis(),
+                            begin.wholeCache(),
+                            begin.keys().stream().filter(share::containsKey).toList()),
+                    null,
+                    retry);
+        } else if (command instanceof Command.EndUpdate end) {
+            return cover(
+                    end.wholeCache()
+                            ? SlotSet.ALL
+                            : SlotSet.ofKeys(end.writes().stream()
+                                    .map(Command.Write::key)
+                                    .toList()),
+                    (shard, share) -> new Command.EndUpdate(
+                            partitionId,
+                            end.id(),
+                            end.wholeCache(),
+                            end.writes().stream()
+                                    .filter(write -> share.containsKey(write.key()))
+                                    .map(write -> translate(write, shard, stamps))
+                                    .toList()),
+                    null,
                     retry);
         }
         return clear(SlotSet.ALL);
@@ -85,8 +114,8 @@ final class RoutedWrites {
     CompletableFuture<List<Outcome>> clear(SlotSet slots) {
         return cover(
                 slots,
-                share -> new Command.Sharding(new ShardCommand.ClearSlots(partitionId, share)),
-                false,
+                (shard, share) -> new Command.Sharding(new ShardCommand.ClearSlots(partitionId, share)),
+                null,
                 router.retry());
     }
 
@@ -99,6 +128,8 @@ final class RoutedWrites {
         Condition when = write.when();
         if (when instanceof Condition.AbsentSince since) {
             when = new Condition.AbsentSince(stamps.resolve(since.stamp(), shard));
+        } else if (when instanceof Condition.AbsentUnderSoftLock locked) {
+            when = new Condition.AbsentUnderSoftLock(stamps.resolve(locked.stamp(), shard), locked.own());
         } else if (when instanceof Condition.UnwrittenSince since) {
             when = new Condition.UnwrittenSince(stamps.resolve(since.stamp(), shard));
         }
@@ -165,33 +196,48 @@ final class RoutedWrites {
         }
     }
 
-    /** Sends each slot to one shard at a time, until all have been confirmed in a {@code beforeValue}. */
+    /**
+     * Sends each slot to one shard at a time, until all have been confirmed in a {@code beforeValue}, or one shard fails the command. Adds up the
+     * counts in {@code beforeVersion}.
+     *
+     * @param earlier the outcome so far; null if no shard has applied its part
+     */
     private CompletableFuture<List<Outcome>> cover(
-            SlotSet slots, Function<SlotSet, Command> command, boolean hasApplied, SlotRouter.Retry retry) {
+            SlotSet slots,
+            BiFunction<ShardConnection, SlotSet, Command> command,
+            @Nullable Outcome earlier,
+            SlotRouter.Retry retry) {
         Map<SlotSet, CompletableFuture<Reply>> replies = new LinkedHashMap<>();
-        router.split(slots).forEach((shard, share) -> replies.put(share, send(shard, command.apply(share))));
+        router.split(slots).forEach((shard, share) -> replies.put(share, send(shard, command.apply(shard, share))));
         return allOf(replies.values()).thenCompose(done -> {
             SlotSet left = slots;
+            long count = earlier == null ? 0 : earlier.beforeVersion();
             StoreException failure = null;
             for (Map.Entry<SlotSet, CompletableFuture<Reply>> each : replies.entrySet()) {
                 Reply reply = each.getValue().join();
                 Outcome outcome = reply.applied(0);
+                if (outcome != null && !outcome.held()) {
+                    return CompletableFuture.completedFuture(reply.outcomes);
+                }
+                count += outcome == null ? 0 : outcome.beforeVersion();
                 failure = graver(failure, reply.failure);
                 left = outcome == null
                         ? left
                         : left.minus(each.getKey().intersection(SlotSet.of(outcome.beforeValue())));
             }
             SlotSet rest = left;
-            boolean isPartial = hasApplied || !rest.equals(slots);
+            Outcome total = new Outcome(Outcome.Status.HELD, count, null, 0);
+            boolean isPartial = earlier != null || !rest.equals(slots);
             if (failure != null) {
                 return CompletableFuture.failedFuture(isPartial ? partial(failure) : failure);
             }
             if (rest.isEmpty()) {
-                return CompletableFuture.completedFuture(List.of(DONE));
+                return CompletableFuture.completedFuture(List.of(total));
             }
             boolean hasOwner =
                     router.split(rest).values().stream().mapToInt(SlotSet::size).sum() == rest.size();
-            return partialIf(isPartial, later(retry, hasOwner, 1, () -> cover(rest, command, isPartial, retry)));
+            return partialIf(
+                    isPartial, later(retry, hasOwner, 1, () -> cover(rest, command, isPartial ? total : null, retry)));
         });
     }
 
