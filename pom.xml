@@ -39,6 +39,7 @@
     <module>tracing</module>
     <module>openfeature</module>
     <module>server</module>
+    <module>jcache-transactions</module>
     <module>jcache-annotations</module>
     <module>tck</module>
     <module>hibernate-region</module>
@@ -379,6 +380,17 @@
         <groupId>io.concordcache</groupId>
         <artifactId>concord-jcache-annotations</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.concordcache</groupId>
+        <artifactId>concord-jcache-transactions</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.concordcache</groupId>
+        <artifactId>concord-jcache-transactions</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>jakarta.enterprise</groupId>

@@ -71,6 +71,10 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>io.concordcache</groupId>
+      <artifactId>concord-jcache-transactions</artifactId>
+    </dependency>
+    <dependency>
       <groupId>jakarta.transaction</groupId>
       <artifactId>jakarta.transaction-api</artifactId>
       <scope>provided</scope>
@@ -126,6 +130,12 @@
         <dependency>
           <groupId>io.concordcache</groupId>
           <artifactId>concord-raft-backend</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.concordcache</groupId>
+          <artifactId>concord-jcache-transactions</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

@@ -50,6 +50,10 @@
       <groupId>io.concordcache</groupId>
       <artifactId>concord-jcache-provider</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.concordcache</groupId>
+      <artifactId>concord-jcache-transactions</artifactId>
+    </dependency>
     <!-- inactive without Hibernate -->
     <dependency>
       <groupId>io.concordcache</groupId>
@@ -234,6 +238,12 @@
         <dependency>
           <groupId>io.concordcache</groupId>
           <artifactId>concord-raft-backend</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.concordcache</groupId>
+          <artifactId>concord-jcache-transactions</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

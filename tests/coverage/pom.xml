@@ -67,6 +67,11 @@
     </dependency>
     <dependency>
       <groupId>io.concordcache</groupId>
+      <artifactId>concord-jcache-transactions</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.concordcache</groupId>
       <artifactId>concord-hibernate-region</artifactId>
       <version>${project.version}</version>
     </dependency>

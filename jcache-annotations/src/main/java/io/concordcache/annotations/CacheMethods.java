@@ -29,11 +29,10 @@ public final class CacheMethods implements AutoCloseable {
     public CacheMethods(Components components, AnnotationSettings settings, @Nullable MethodMeters meters) {
         this.components = components;
         this.shared = new CacheResultHandler.Shared(
-                new TransactionScopes(components),
+                new TransactionScopes(components, settings.snapshotAge()),
                 new AsyncCompletions(),
                 new SingleFlight(),
-                new OutagePolicy(settings.onUnavailable()),
-                settings.snapshotAge());
+                new OutagePolicy(settings.onUnavailable()));
         this.namedCaches = new NamedCacheResolverFactory(components::cacheManager, settings.createCaches());
         this.counters = meters == null && settings.statistics() ? new MethodCounters() : null;
         this.meters = meters != null ? meters : counters != null ? counters : method -> MethodMeter.NONE;
@@ -70,6 +69,14 @@ public final class CacheMethods implements AutoCloseable {
     public @Nullable Object call(Method method, Object target, @Nullable Object[] arguments, Invocation invocation)
             throws Exception {
         return prepared(method, target.getClass()).call(target, arguments, invocation);
+    }
+
+    /**
+     * Tells the caches that a transaction has begun on the calling thread, so that they know the age of its data, and lock the keys of the annotated
+     * methods that have called it before it commits. Otherwise a transaction is noticed at its first annotated call. Does nothing outside a transaction.
+     */
+    public void joinTransaction() {
+        var unused = shared.transactions().join();
     }
 
     private PreparedMethod<?> prepared(Method method, Class<?> type) {
@@ -123,10 +130,10 @@ public final class CacheMethods implements AutoCloseable {
             Handlers<A> with = known == null ? makeHandlers() : known;
             CallContext<A> call = new CallContext<>(method, target, arguments);
             return switch (method.kind()) {
-                case RESULT -> with.results.result(call, invocation);
+                case RESULT ->
+                    method.skipGet() ? with.changes.reload(call, invocation) : with.results.result(call, invocation);
                 case PUT -> with.changes.put(call, invocation);
-                case REMOVE -> with.changes.remove(call, invocation);
-                case REMOVE_ALL -> with.changes.removeAll(call, invocation);
+                case REMOVE, REMOVE_ALL -> with.changes.remove(call, invocation);
             };
         }
     }

@@ -28,9 +28,11 @@ public final class EqualsKeyGenerator implements CacheKeyGenerator {
         for (int i = 0; i < values.length; i++) {
             Object value = parameters[i].getValue();
             if (value != null && !(value instanceof Serializable)) {
-                throw new CacheException(MethodNames.of(context.getMethod()) + ": parameter "
-                        + (parameters[i].getParameterPosition() + 1) + " cannot be part of a cache key: "
-                        + value.getClass().getTypeName() + " does not implement java.io.Serializable");
+                throw new UnstorableKeyException(
+                        MethodNames.of(context.getMethod()) + ": parameter "
+                                + (parameters[i].getParameterPosition() + 1) + " cannot be part of a cache key: "
+                                + value.getClass().getTypeName() + " does not implement java.io.Serializable",
+                        null);
             }
             values[i] = value;
         }

@@ -32,7 +32,7 @@ public final class MethodKeyGenerator implements CacheKeyGenerator {
     }
 
     static CacheException invalidKeyParameter(String method, int position, KeyTextEncoder.UnstableException reason) {
-        return new CacheException(
+        return new UnstorableKeyException(
                 method + ": parameter " + (position + 1) + " cannot be part of a cache key: " + reason.getMessage()
                         + ". " + MethodRules.KEY_ADVICE,
                 reason);

@@ -1,5 +1,7 @@
 package io.concordcache.annotations;
 
+import io.concordcache.transactions.CacheAccess;
+import io.concordcache.transactions.CacheFailures;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +22,7 @@ final class OutagePolicy {
 
     /** Returns whether the call should proceed after this cache failure, and if so records a fallback. */
     boolean tolerates(@Nullable Throwable failure, MethodMeter meter) {
-        if (choice == AnnotationSettings.OnUnavailable.FAIL || failure == null || !CacheAccess.isOutage(failure)) {
+        if (choice == AnnotationSettings.OnUnavailable.FAIL || failure == null || !CacheFailures.isOutage(failure)) {
             return false;
         }
         meter.fallback();
@@ -39,7 +41,7 @@ final class OutagePolicy {
      * succeed during an outage.
      */
     void onLookupSucceeded(Cache<?, ?> cache) {
-        if (warned.get() && ConcordAccess.isAvailable(cache)) {
+        if (warned.get() && CacheAccess.of(cache).isAvailable()) {
             warned.set(false);
         }
     }

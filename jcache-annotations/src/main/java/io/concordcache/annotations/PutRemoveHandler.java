@@ -1,14 +1,20 @@
 package io.concordcache.annotations;
 
+import io.concordcache.transactions.AnnotatedCall;
+import io.concordcache.transactions.CacheAccess;
+import io.concordcache.transactions.CacheTarget;
+import io.concordcache.transactions.CacheTransaction;
+import io.concordcache.transactions.Eviction;
 import java.lang.annotation.Annotation;
-import java.time.Duration;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import javax.cache.Cache;
+import javax.cache.CacheException;
 import javax.cache.annotation.GeneratedCacheKey;
 import org.jspecify.annotations.Nullable;
 
-/** Handles the calls of one {@code @CachePut}, {@code @CacheRemove} or {@code @CacheRemoveAll} method. Thread-safe. */
+/** Handles the calls of one method that changes its cache: {@code @CachePut}, {@code @CacheRemove}, {@code @CacheRemoveAll} or {@code skipGet}. Thread-safe. */
 final class PutRemoveHandler<A extends Annotation> {
     private final ResolvedMethod<A> resolved;
     private final CacheMethod<A> method;
@@ -23,136 +29,250 @@ final class PutRemoveHandler<A extends Annotation> {
     }
 
     @Nullable
-    Object put(CallContext<A> call, Invocation invocation) throws Exception {
-        Object value = call.argument(method.valuePosition());
-        GeneratedCacheKey key = resolved.key(call);
-        Cache<GeneratedCacheKey, Object> cache = resolved.cacheToChange(call);
-        if (cache == null) {
-            return withoutCache(call, key, invocation);
-        }
-        return around(invocation, () -> {
+    Object put(CallContext<A> context, Invocation invocation) throws Exception {
+        Object value = context.argument(method.valuePosition());
+        Change change = new Change(context);
+        return change.around(invocation, result -> {
             if (value == null) {
+                change.invalidate();
                 throw new NullPointerException(method
                         + ": the parameter marked @CacheValue is null, which a JSR-107 cache cannot store; "
                         + (method.afterInvocation() ? "the method has run" : "the method was not called"));
             }
-            TransactionScope transaction = transactions.join();
-            if (transaction == null) {
-                CacheAccess.change(cache, key, () -> putNow(cache, key, value));
-            } else {
-                transaction.recordChange(
-                        cache, key, new TransactionScope.Change(value, putLater(cache, key, value, transaction)));
-            }
-        });
-    }
-
-    private void putNow(Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, Object value) {
-        var unused = resolved.putValue(cache, CacheAccess.plainPut(cache, key).apply(value), value, "its @CacheValue");
-    }
-
-    /** Removes the old value now, and returns the action that stores the new one after the commit. */
-    private BooleanSupplier putLater(
-            Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, Object value, TransactionScope transaction) {
-        transaction.recordChange(cache, key, TransactionScope.Change.REMOVAL); // in case the cache fails here
-        CacheAccess access = CacheAccess.of(cache);
-        if (CacheAccess.writesThrough(cache)) {
-            putNow(cache, key, value); // the writer takes part in the transaction, and must not run again
-            access.invalidate(key);
-            return () -> false;
-        }
-        Supplier<BooleanSupplier> prepare = () -> {
-            access.invalidate(key);
-            return access.beginReload(key, Duration.ZERO).prepare().apply(value);
-        };
-        BooleanSupplier store = resolved.withValue(cache, prepare, value, "its @CacheValue");
-        return () -> resolved.putValue(cache, store, value, "its @CacheValue");
-    }
-
-    @Nullable
-    Object remove(CallContext<A> call, Invocation invocation) throws Exception {
-        GeneratedCacheKey key = resolved.key(call);
-        Cache<GeneratedCacheKey, Object> cache = resolved.cacheToChange(call);
-        if (cache == null) {
-            return withoutCache(call, key, invocation);
-        }
-        return around(invocation, () -> {
-            TransactionScope transaction = transactions.join();
-            if (transaction != null) {
-                transaction.recordChange(cache, key, TransactionScope.Change.REMOVAL);
-            }
-            runRemoval(() -> CacheAccess.change(cache, key, () -> cache.remove(key)));
+            resolved.putValue(change.target, () -> change.put(value), value, "its @CacheValue");
         });
     }
 
     @Nullable
-    Object removeAll(CallContext<A> call, Invocation invocation) throws Exception {
-        Cache<GeneratedCacheKey, Object> cache = resolved.cacheToChange(call);
-        if (cache == null) {
-            return withoutCache(call, null, invocation);
-        }
-        return around(invocation, () -> {
-            TransactionScope transaction = transactions.join();
-            if (transaction != null) {
-                transaction.recordRemoveAll(cache);
+    Object remove(CallContext<A> context, Invocation invocation) throws Exception {
+        Change change = new Change(context);
+        return change.around(invocation, result -> {
+            try {
+                change.remove();
+            } catch (RuntimeException e) {
+                resolved.meter.error();
+                throw e;
             }
-            runRemoval(() -> CacheAccess.change(cache, null, cache::removeAll));
+            resolved.meter.removal();
         });
     }
 
-    private @Nullable Object withoutCache(CallContext<A> call, @Nullable GeneratedCacheKey key, Invocation invocation)
-            throws Exception {
-        return around(invocation, () -> resolved.invalidateIfCreated(call, key, transactions.join()));
+    /** Such a method may itself update the data source, so a value that is cached concurrently may be older. */
+    @Nullable
+    Object reload(CallContext<A> context, Invocation invocation) throws Exception {
+        Change change = new Change(context);
+        Cache<?, ?> exceptions = resolved.exceptionResolver == null
+                ? null
+                : resolved.cacheUnlessFull(resolved.exceptionResolver, context);
+        if (change.cache == null) {
+            resolved.meter.fallback();
+        } else {
+            resolved.meter.miss();
+        }
+        Predicate<Object> storeResult = change.beginReload(change.target, change.cache);
+        Predicate<Object> storeException = exceptions == null
+                ? value -> false
+                : change.beginReload(resolved.target(context, exceptions), exceptions);
+        return change.around(
+                () -> {
+                    try {
+                        return invocation.proceed();
+                    } catch (Throwable e) {
+                        if (exceptions != null && method.filter().accepts(e)) {
+                            resolved.cacheException(exceptions, e, storeException);
+                        }
+                        throw e;
+                    }
+                },
+                result -> resolved.cacheResult(change.target, result, storeResult));
     }
 
-    private void runRemoval(Runnable removal) {
-        try {
-            removal.run();
-        } catch (RuntimeException e) {
-            resolved.meter.error();
-            throw e;
-        }
-        resolved.meter.removal();
-    }
+    /** The change that one call makes. */
+    private final class Change {
+        final @Nullable Cache<?, ?> cache;
+        final CacheTarget target;
 
-    /**
-     * Runs the action before the call or, with {@code afterInvocation}, after it returns or throws an exception that
-     * the annotation lists.
-     */
-    private @Nullable Object around(Invocation invocation, Runnable action) throws Exception {
-        if (!method.afterInvocation()) {
-            action.run();
-            return invocation.proceed();
+        /** Null for all entries, also in place of a key that cannot be generated, since an equal one may have been. */
+        private final @Nullable GeneratedCacheKey key;
+
+        private final AnnotatedCall call;
+
+        Change(CallContext<A> context) {
+            GeneratedCacheKey generated = generateKey(context);
+            key = generated;
+            cache = resolved.cacheToChange(context);
+            CacheTarget changed = resolved.target(context, cache);
+            target = changed;
+            call = new AnnotatedCall(
+                    transactions.coordinator,
+                    cache == null ? transactions.join() : transactions.join(cache),
+                    changes -> {
+                        // JTA has no read-only transactions, and most skipGet methods only read.
+                        if (method.afterInvocation() && !method.skipGet()) {
+                            changes.accept(changed, generated);
+                        }
+                    });
         }
-        Object result;
-        try {
-            result = invocation.proceed();
-        } catch (Throwable e) {
-            afterFailure(e, action);
-            throw e;
-        }
-        if (result != null && method.isAsynchronous()) {
-            return completions.whenComplete(result, method.getMethod().getReturnType(), (value, failure) -> {
-                if (failure == null) {
-                    action.run();
-                } else {
-                    afterFailure(failure, action);
+
+        private @Nullable GeneratedCacheKey generateKey(CallContext<A> context) {
+            try {
+                return method.kind() == Kind.REMOVE_ALL ? null : resolved.key(context);
+            } catch (UnstorableKeyException e) {
+                CacheTarget whole = resolved.target(context, null);
+                if (whole.writesThrough()) {
+                    throw e;
                 }
+                whole.warnOfUncacheable(e);
+                return null;
+            }
+        }
+
+        /** An asynchronous method may complete in another transaction, or after that of its call. */
+        private @Nullable CacheTransaction transaction() {
+            CacheTransaction transaction = call.transaction();
+            return transaction == null || transaction.hasEnded() ? transactions.join() : transaction;
+        }
+
+        void remove() {
+            target.applyAnnotation(key, () -> remove(target, key), () -> remove(target, null));
+        }
+
+        private void remove(CacheTarget from, @Nullable Object removed) {
+            CacheTransaction transaction = transaction();
+            if (transaction != null) {
+                var unused = transaction.evict(
+                        from, removed, method.afterInvocation() ? Eviction.AFTER_WRITES : Eviction.ANY_TIME);
+                return;
+            }
+            var unused = from.remove(removed);
+            if (!method.afterInvocation()) {
+                call.recordEarlyEviction(from, removed);
+            }
+        }
+
+        void invalidate() {
+            CacheTransaction transaction = transaction();
+            if (transaction == null) {
+                target.invalidate(key);
+            } else {
+                transaction.reserve(target, key);
+            }
+        }
+
+        boolean put(Object value) {
+            return store(target, known -> {
+                CacheTransaction transaction = transaction();
+                if (transaction == null) {
+                    return target.put(known, value);
+                }
+                transaction.put(target, known, value);
+                return true;
             });
         }
-        action.run();
-        return result;
-    }
 
-    /**
-     * Runs the action if the filter accepts the method's exception. A cache failure is added to that exception as
-     * suppressed.
-     */
-    private void afterFailure(Throwable failure, Runnable action) {
-        if (method.filter().accepts(failure)) {
+        private boolean store(CacheTarget into, Predicate<Object> put) {
+            GeneratedCacheKey known = key;
+            AtomicBoolean isStored = new AtomicBoolean();
+            if (known == null) {
+                remove(into, null);
+            } else {
+                transactions.coordinator.afterPut(into, known);
+                into.applyAnnotation(known, () -> isStored.set(put.test(known)), () -> remove(into, null));
+            }
+            return isStored.get();
+        }
+
+        /** Returns what stores the value, or removes the key if the value is refused. */
+        Predicate<Object> beginReload(CacheTarget into, @Nullable Cache<?, ?> opened) {
+            CacheTransaction transaction = call.transaction();
+            if (transaction != null) {
+                return value -> store(into, known -> {
+                    transaction.reload(into, known, value);
+                    return true;
+                });
+            }
+            CacheAccess.Load load = fence(into, opened);
+            return value -> store(
+                    into,
+                    known -> into.replace(
+                            known,
+                            access ->
+                                    load != null && load.prepare().apply(value).getAsBoolean()));
+        }
+
+        private CacheAccess.@Nullable Load fence(CacheTarget into, @Nullable Cache<?, ?> opened) {
             try {
-                action.run();
-            } catch (RuntimeException e) {
-                failure.addSuppressed(e);
+                return opened == null || key == null
+                        ? null
+                        : CacheAccess.of(opened).beginReload(key);
+            } catch (CacheException e) {
+                if (into.isUncacheable(key, e)) {
+                    return null;
+                }
+                throw e;
+            }
+        }
+
+        /** Runs the action before the call or, with {@code afterInvocation}, after it returns or throws an exception that the annotation lists. */
+        @Nullable
+        Object around(Invocation invocation, Consumer<@Nullable Object> action) throws Exception {
+            Object result;
+            RuntimeException failure;
+            try {
+                if (method.afterInvocation()) {
+                    result = proceedThen(invocation, action);
+                } else {
+                    action.accept(null);
+                    result = proceed(invocation);
+                }
+            } finally {
+                failure = call.complete();
+            }
+            if (failure != null) {
+                throw failure;
+            }
+            return result;
+        }
+
+        private @Nullable Object proceed(Invocation invocation) throws Exception {
+            call.enter();
+            try {
+                return invocation.proceed();
+            } finally {
+                call.exit();
+            }
+        }
+
+        private @Nullable Object proceedThen(Invocation invocation, Consumer<@Nullable Object> action)
+                throws Exception {
+            Object result;
+            try {
+                result = proceed(invocation);
+            } catch (Throwable e) {
+                afterFailure(e, action);
+                throw e;
+            }
+            if (result != null && method.isAsynchronous()) {
+                return completions.whenComplete(result, method.getMethod().getReturnType(), (value, failure) -> {
+                    if (failure == null) {
+                        action.accept(value);
+                    } else {
+                        afterFailure(failure, action);
+                    }
+                });
+            }
+            action.accept(result);
+            return result;
+        }
+
+        /** Runs the action if the filter accepts the method's exception. A cache failure is added to that exception as suppressed. */
+        private void afterFailure(Throwable failure, Consumer<@Nullable Object> action) {
+            if (!method.skipGet() && method.filter().accepts(failure)) {
+                try {
+                    action.accept(null);
+                } catch (RuntimeException e) {
+                    failure.addSuppressed(e);
+                }
             }
         }
     }

@@ -1,10 +1,16 @@
 package io.concordcache.annotations;
 
+import io.concordcache.transactions.CacheAccess;
+import io.concordcache.transactions.CacheFailures;
+import io.concordcache.transactions.CacheTarget;
 import java.io.NotSerializableException;
 import java.io.Serializable;
 import java.lang.annotation.Annotation;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.annotation.CacheKeyGenerator;
@@ -16,11 +22,16 @@ import org.jspecify.annotations.Nullable;
 
 /** An annotated method together with its key generator, resolvers and meter. Thread-safe. */
 final class ResolvedMethod<A extends Annotation> {
+    private static final System.Logger LOG = System.getLogger(CacheMethods.class.getName());
+
     final CacheMethod<A> method;
     final CacheResolver resolver;
     final @Nullable CacheResolver exceptionResolver;
     final MethodMeter meter;
     private final @Nullable CacheKeyGenerator generator;
+
+    private final AtomicBoolean warnedOfUncacheable = new AtomicBoolean();
+    private final AtomicBoolean loggedNull = new AtomicBoolean();
 
     /** The cache to which the method's value type was last declared. */
     private volatile @Nullable Cache<?, ?> declaredTo;
@@ -83,7 +94,7 @@ final class ResolvedMethod<A extends Annotation> {
         Cache<GeneratedCacheKey, V> cache = requireResult(resolved, resolver, "resolveCache");
         if (cache != declaredTo && resolver == this.resolver) {
             if (method.kind() == Kind.RESULT || method.kind() == Kind.PUT) {
-                CacheAccess.declareValueType(cache, method.genericValueType());
+                CacheAccess.of(cache).declareValueType(method.genericValueType());
             }
             declaredTo = cache;
         }
@@ -95,7 +106,7 @@ final class ResolvedMethod<A extends Annotation> {
         try {
             return cache(resolver, call);
         } catch (CacheException e) {
-            if (CacheAccess.isStoreFull(e)) {
+            if (CacheFailures.isStoreFull(e)) {
                 return null;
             }
             throw e;
@@ -113,47 +124,62 @@ final class ResolvedMethod<A extends Annotation> {
                 : cache(resolver, call);
     }
 
-    /**
-     * Substitutes for an update of a cache that could not be created, since another call may have created and filled it
-     * in the meantime.
-     *
-     * @param key null for all entries
-     * @param transaction if not null, the invalidation is repeated when it completes
-     */
-    void invalidateIfCreated(
-            CallContext<A> call, @Nullable GeneratedCacheKey key, @Nullable TransactionScope transaction) {
-        if (transaction != null) {
-            transaction.afterCompletion(method.getCacheName(), () -> invalidateIfCreated(call, key, null));
-        }
-        Cache<GeneratedCacheKey, Object> cache = cacheUnlessFull(resolver, call);
-        if (cache != null) {
-            CacheAccess.change(
-                    cache,
-                    key,
-                    key == null ? cache::clear : () -> CacheAccess.of(cache).invalidate(key));
-        }
+    /** @param cache null if it could not be created, or is not needed yet; it is then resolved again, since another call may create and fill it */
+    CacheTarget target(CallContext<A> call, @Nullable Cache<?, ?> cache) {
+        return CacheTarget.of(
+                cache == null ? method.getCacheName() : cache.getName(),
+                () -> cache == null ? cacheUnlessFull(resolver, call) : cache,
+                warnedOfUncacheable);
     }
 
-    /** Runs {@code store} and returns its result: whether the value was stored. */
-    boolean putValue(Cache<?, ?> cache, BooleanSupplier store, Object value, String what) {
-        boolean isStored = withValue(cache, store::getAsBoolean, value, what);
-        if (isStored) {
-            meter.put();
+    /** Passes a method's result to {@code store}, unless it is null. */
+    void cacheResult(CacheTarget target, @Nullable Object result, Predicate<Object> store) {
+        if (result == null) {
+            meter.nullResult();
+            if (loggedNull.compareAndSet(false, true)) {
+                LOG.log(
+                        System.Logger.Level.DEBUG,
+                        "{0} returned null, which a JSR-107 cache cannot store; the method runs on every such call",
+                        method);
+            }
+            return;
         }
-        return isStored;
+        if (result instanceof Future || result instanceof CompletionStage) {
+            throw new CacheException(method + " returned a " + result.getClass().getName()
+                    + ", which cannot be cached; declare CompletionStage, CompletableFuture or Future, and the value"
+                    + " is cached on completion");
+        }
+        putValue(target, () -> store.test(result), result, "its result");
     }
 
-    /** Runs a step. If the value causes it to fail, throws an exception that names the method and the value's class. */
-    <T> T withValue(Cache<?, ?> cache, Supplier<T> step, Object value, String what) {
+    /** Passes a method's exception to {@code store}. A cache failure is logged and added to it as suppressed. */
+    void cacheException(Cache<?, ?> cache, Throwable exception, Predicate<Object> store) {
         try {
-            return step.get();
+            if (store.test(exception)) {
+                meter.put();
+            }
         } catch (RuntimeException e) {
             meter.error();
-            if (!CacheAccess.isOutage(e) && isCausedByValue(e, value)) {
+            String message = method + ": its " + exception.getClass().getName() + " could not be put into the cache '"
+                    + cache.getName() + "'";
+            exception.addSuppressed(new CacheException(message, e));
+            LOG.log(System.Logger.Level.WARNING, message, e);
+        }
+    }
+
+    /** Runs a put. If the value causes it to fail, throws an exception that names the method and the value's class. */
+    void putValue(CacheTarget target, BooleanSupplier store, Object value, String what) {
+        try {
+            if (store.getAsBoolean()) {
+                meter.put();
+            }
+        } catch (RuntimeException e) {
+            meter.error();
+            if (!CacheFailures.isOutage(e) && isCausedByValue(e, value)) {
                 throw new CacheException(
                         method + ": " + what + ", of class "
                                 + value.getClass().getTypeName()
-                                + ", cannot be put into the cache '" + cache.getName() + "': " + e.getMessage()
+                                + ", cannot be put into the cache '" + target.name() + "': " + e.getMessage()
                                 + (value instanceof Serializable
                                         ? ""
                                         : ". Make the class implement java.io.Serializable"),

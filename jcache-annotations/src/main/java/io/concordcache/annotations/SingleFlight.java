@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import io.concordcache.transactions.CacheFailures;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.util.Map;
@@ -269,7 +270,7 @@ final class SingleFlight {
         try {
             return step.get();
         } catch (CacheException e) {
-            if (CacheAccess.isStoreFull(e)) {
+            if (CacheFailures.isStoreFull(e)) {
                 return null;
             }
             throw e;

@@ -1,27 +1,25 @@
 package io.concordcache.annotations;
 
+import io.concordcache.transactions.CacheTransaction;
+import io.concordcache.transactions.TransactionCoordinator;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import javax.cache.Cache;
-import javax.cache.annotation.GeneratedCacheKey;
+import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Holds the {@link TransactionScope} of each open transaction in which an annotated method had a miss or changed a
- * cache. Thread-safe.
- */
+/** Binds a {@link CacheTransaction} to each open transaction. Thread-safe. */
 final class TransactionScopes {
+    final TransactionCoordinator coordinator;
+
     private final Components components;
-    private final Map<Object, TransactionScope> open = new ConcurrentHashMap<>();
-
-    /** The number of open transactions with changes. While it is zero, a hit does not query the transaction manager. */
-    private final AtomicInteger changing = new AtomicInteger();
-
+    private final Map<Object, CacheTransaction> open = new ConcurrentHashMap<>();
     private volatile @Nullable Transactions transactions;
 
-    TransactionScopes(Components components) {
+    TransactionScopes(Components components, Duration snapshotAge) {
         this.components = components;
+        this.coordinator = new TransactionCoordinator(snapshotAge);
     }
 
     private Transactions transactions() {
@@ -33,44 +31,57 @@ final class TransactionScopes {
         return known;
     }
 
-    /** Returns the current transaction's change to a key, or null if there is none. */
-    TransactionScope.@Nullable Change change(Cache<GeneratedCacheKey, ?> cache, GeneratedCacheKey key) {
-        Object current = changing.get() == 0 ? null : transactions().current();
-        TransactionScope scope = current == null ? null : open.get(current);
-        return scope == null ? null : scope.change(cache, key);
+    /** See {@link CacheTransaction#lookUp}. Does not query the transaction manager while no transaction is open. */
+    CacheTransaction.@Nullable Lookup lookUp(Cache<?, ?> cache, Object key) {
+        Object current = open.isEmpty() ? null : transactions().current();
+        CacheTransaction scope = current == null ? null : open.get(current);
+        return scope == null ? null : scope.lookUp(cache, key);
     }
 
-    /** Returns the scope of the calling thread's transaction, or null outside a transaction. */
+    /** Like {@link #join()}, before a method runs whose value is for this cache. */
     @Nullable
-    TransactionScope join() {
-        Object current = transactions().current();
-        if (current == null) {
-            return null;
+    CacheTransaction join(Cache<?, ?> cache) {
+        CacheManager manager = cache.getCacheManager();
+        if (manager == null) { // as JSR-107 allows
+            return join();
         }
-        TransactionScope scope = new TransactionScope(changing::incrementAndGet);
-        TransactionScope known = open.putIfAbsent(current, scope);
-        if (known != null) {
+        coordinator.register(manager);
+        CacheTransaction scope = join();
+        if (scope != null) {
+            scope.uses(manager);
+        }
+        return scope;
+    }
+
+    /** Returns the state of the calling thread's transaction, or null outside a transaction. */
+    @Nullable
+    CacheTransaction join() {
+        Object current = transactions().current();
+        CacheTransaction known = current == null ? null : open.get(current);
+        if (current == null || known != null) {
             return known;
         }
+        CacheTransaction scope = coordinator.begin(CacheTransaction.Mode.READ_WRITE);
         boolean isRegistered = false;
         try {
+            known = open.putIfAbsent(current, scope);
+            if (known != null) {
+                return known;
+            }
             isRegistered = transactions().afterCompletion(committed -> complete(current, scope, committed));
-            return isRegistered ? scope : TransactionScope.rollbackOnly();
+            if (isRegistered) {
+                transactions().beforeCommit(() -> coordinator.beforeCommit(scope, null));
+            }
+            return scope;
         } finally {
             if (!isRegistered) {
-                open.remove(current);
+                complete(current, scope, false); // for example, it can only roll back
             }
         }
     }
 
-    private void complete(Object transaction, TransactionScope scope, boolean committed) {
-        open.remove(transaction);
-        try {
-            scope.complete(committed);
-        } finally {
-            if (scope.hasChanges()) {
-                changing.decrementAndGet();
-            }
-        }
+    private void complete(Object transaction, CacheTransaction scope, boolean committed) {
+        open.remove(transaction, scope);
+        var unused = scope.complete(committed); // failures can only be logged
     }
 }

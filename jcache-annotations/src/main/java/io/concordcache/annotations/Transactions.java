@@ -32,4 +32,10 @@ public interface Transactions {
      * @return false if the action cannot be registered, for example because the transaction is marked for rollback
      */
     boolean afterCompletion(Consumer<Boolean> action);
+
+    /**
+     * Registers an action to run on the committing thread just before the calling thread's transaction commits. It renews the soft locks of a
+     * long transaction. The default does nothing.
+     */
+    default void beforeCommit(Runnable action) {}
 }

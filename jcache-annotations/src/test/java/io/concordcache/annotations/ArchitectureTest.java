@@ -21,8 +21,6 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NO_PROVIDER_AND_NO_CONTAINER_BUT_THEIR_STANDARDS = classes()
-            .that()
-            .doNotHaveSimpleName("ConcordAccess")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
@@ -32,5 +30,6 @@ class ArchitectureTest {
                     "javax.naming..",
                     "jakarta..",
                     "org.jspecify..",
+                    "io.concordcache.transactions",
                     "io.concordcache.annotations..");
 }

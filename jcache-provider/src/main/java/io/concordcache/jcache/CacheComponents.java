@@ -16,6 +16,7 @@ import io.concordcache.jcache.operation.NearCache;
 import io.concordcache.jcache.operation.ProcessorPath;
 import io.concordcache.jcache.operation.ReadPath;
 import io.concordcache.jcache.operation.Refresher;
+import io.concordcache.jcache.operation.UpdatePath;
 import io.concordcache.jcache.operation.UserCallback;
 import io.concordcache.jcache.operation.WritePath;
 import io.concordcache.raft.config.CacheSettings;
@@ -59,6 +60,7 @@ final class CacheComponents<K, V> {
     final ReadPath.@Nullable HitListener<K> refreshByLoader;
 
     final WritePath<K, V> writes;
+    final UpdatePath updates;
     final ProcessorPath<K, V> processors;
     final EventDispatcher<K, V> events;
     final CacheStatistics statistics;
@@ -120,6 +122,7 @@ final class CacheComponents<K, V> {
                 : new Refresher<>(client, binding, expiry, refreshAfter, manager.executor());
         refreshByLoader = refresher == null || !reads.mayLoad() ? null : refresher.with(loaderAndWriter);
         writes = new WritePath<>(client, binding, expiry, loaderAndWriter, locks, reads);
+        updates = new UpdatePath(client, expiry);
         processors = new ProcessorPath<>(binding, expiry, loaderAndWriter, reads, writes);
         EventBacklogs backlogs = manager.node().shared(EventBacklogs.class, () -> new EventBacklogs(store.memory()));
         events = new EventDispatcher<>(facade, store, cacheId, binding, manager.executor(), backlogs);

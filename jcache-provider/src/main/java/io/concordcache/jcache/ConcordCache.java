@@ -111,13 +111,13 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     }
 
     /** Also flushes deferred invalidations, so it may block. */
-    private void checkOpen() {
+    final void checkOpen() {
         open.checkOpen();
         deferred.flush(name);
     }
 
     /** As {@link #checkOpen()}, but invalidations that wait for another shard than the key's do not fail the call. */
-    private void checkOpen(@Nullable K key) {
+    final void checkOpen(@Nullable K key) {
         open.checkOpen();
         if (deferred.hasPending()) {
             deferred.flush(name, Collections.singleton(key));
@@ -235,6 +235,11 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
             }
             return true;
         });
+    }
+
+    /** Runs a call, in a span if tracing is enabled. */
+    <T extends @Nullable Object> T traced(String operation, Supplier<T> call) {
+        return call.get();
     }
 
     /** Returns the executor for background work. */
@@ -480,10 +485,15 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
      *     for the same load
      */
     public @Nullable V get(K key, Function<? super K, ? extends @Nullable V> loader) {
+        return getOrLoad(key, open.refresher == null ? null : open.refresher.with(loader), loader);
+    }
+
+    final @Nullable V getOrLoad(
+            K key, ReadPath.@Nullable HitListener<K> hits, Function<? super K, ? extends @Nullable V> loader) {
         checkOpen(key);
         Objects.requireNonNull(loader, "the loader is null");
         long started = statistics.start();
-        V value = reads.find(key, null, open.refresher == null ? null : open.refresher.with(loader));
+        V value = reads.find(key, null, hits);
         recordReads(value == null ? 0 : 1, value == null ? 1 : 0, started);
         return value != null ? value : events.<@Nullable V>awaitingListeners(key, () -> open.loads.load(key, loader));
     }
@@ -512,15 +522,19 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
      * key was written since. The mark may predate the cache.
      */
     public Load<V> beginLoadSince(K key, LoadMark mark) {
+        return beginLoadAt(key, stampAt(mark));
+    }
+
+    final long stampAt(LoadMark mark) {
         long now = open.client.loadStamp();
         // Both are safe lower bounds. A client's timestamp may lag by seconds, and the clock has only millisecond
         // resolution.
         long then = Math.max(
                 mark.stampOf(manager.node().store(), open.client.cacheId()), open.client.backdated(now, mark::age));
-        return beginLoadAt(key, Math.min(now, Math.max(then, createdStamp)));
+        return Math.min(now, Math.max(then, createdStamp));
     }
 
-    private Load<V> beginLoadAt(K key, long stamp) {
+    final Load<V> beginLoadAt(K key, long stamp) {
         open.checkOpen();
         Bytes bytes = binding.key(key);
         return load(key, bytes, stamp, value -> open.loads.store(bytes, value, stamp));
@@ -535,7 +549,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     public Load<V> beginReload(K key, Duration sourceAge) {
         checkOpen(key);
         Bytes bytes = binding.key(key);
-        long stamp = open.client.backdated(open.loads.fence(List.of(bytes)), sourceAge);
+        long stamp = open.client.backdated(open.client.fenceLoads(List.of(bytes)), sourceAge);
         return load(key, bytes, stamp, value -> open.loads.replace(Map.of(bytes, value), stamp) > 0);
     }
 

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -122,6 +123,14 @@ final class StoreView implements CacheStore {
             return new Command.Clear(now);
         } else if (command instanceof Command.FenceLoads fence) {
             return new Command.FenceLoads(now, fence.keys());
+        } else if (command instanceof Command.BeginUpdate begin) {
+            return new Command.BeginUpdate(now, begin.id(), begin.ttlMillis(), begin.wholeCache(), begin.keys());
+        } else if (command instanceof Command.EndUpdate end) {
+            return new Command.EndUpdate(
+                    now,
+                    end.id(),
+                    end.wholeCache(),
+                    end.writes().stream().map(write -> withCacheId(write, now)).toList());
         } else if (command instanceof Command.LockKey lock) {
             return new Command.LockKey(now, lock.key(), lock.ttlMillis());
         } else if (command instanceof Command.UnlockKey unlock) {
@@ -236,6 +245,11 @@ final class StoreView implements CacheStore {
         }
 
         @Override
+        public BooleanSupplier watchAbsence(Bytes key) {
+            return withRetry(unused -> now().watchAbsence(key));
+        }
+
+        @Override
         public @Nullable Entry copy(Bytes key, ReadLevel level) {
             return now().copy(key, level);
         }
@@ -328,6 +342,11 @@ final class StoreView implements CacheStore {
     @Override
     public long loadStamp() {
         return loadStamp(firstId, 0);
+    }
+
+    @Override
+    public int featureLevel(long cacheId) {
+        return store.featureLevel(recreator.id());
     }
 
     @Override

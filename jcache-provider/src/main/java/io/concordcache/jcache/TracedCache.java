@@ -41,7 +41,8 @@ final class TracedCache<K, V> extends ConcordCache<K, V> {
         return new TracedCache<>(manager, info, configuration, objects, tracing);
     }
 
-    private <T extends @Nullable Object> T traced(String operation, Supplier<T> call) {
+    @Override
+    <T extends @Nullable Object> T traced(String operation, Supplier<T> call) {
         Tracing.Step span = tracing.call(operation, getName());
         Throwable failure = null;
         try (Tracing.Scope entered = span.enter()) {

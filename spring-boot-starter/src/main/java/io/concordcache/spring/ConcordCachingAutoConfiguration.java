@@ -2,6 +2,7 @@ package io.concordcache.spring;
 
 import io.concordcache.spring.cache.CacheMeters;
 import io.concordcache.spring.cache.CachingPostProcessor;
+import io.concordcache.spring.cache.ResultCapturePostProcessor;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import java.util.function.BiConsumer;
@@ -33,6 +34,12 @@ public class ConcordCachingAutoConfiguration {
     static CachingPostProcessor concordCachingPostProcessor(
             ConfigurableListableBeanFactory beans, Environment environment) {
         return new CachingPostProcessor(beans, environment);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static ResultCapturePostProcessor concordResultCapturePostProcessor() {
+        return new ResultCapturePostProcessor();
     }
 
     /** Actuator's binder of cache meters, in Spring Boot 3 or 4. */

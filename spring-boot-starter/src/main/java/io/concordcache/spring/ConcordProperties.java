@@ -47,8 +47,12 @@ final class ConcordProperties {
     private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("concord");
 
     /** Properties of the starter itself, which are not in the setting table. */
-    static final List<String> STARTER_KEYS =
-            List.of("enabled", "hibernate.enabled", "annotations.on-unavailable", "session.namespace");
+    static final List<String> STARTER_KEYS = List.of(
+            "enabled",
+            "hibernate.enabled",
+            "annotations.on-unavailable",
+            "annotations.direct-puts",
+            "session.namespace");
 
     private static final Map<ConfigurationPropertyName, KnownSetting> NODE_SETTINGS =
             KnownSetting.ofNode().stream().collect(Collectors.toMap(each -> ROOT.append(each.key()), each -> each));

@@ -86,6 +86,11 @@ class MetadataTest {
                 "What a cached method does while the store is unavailable. Allowed: run-method or fail.",
                 json("run-method"));
         add(
+                "concord.annotations.direct-puts",
+                "java.lang.String",
+                "What a direct Cache.put does in a transaction. Allowed: spring or guarded.",
+                json("spring"));
+        add(
                 "concord.session.namespace",
                 "java.lang.String",
                 "Keeps the HTTP sessions of this application apart from those of others in the same cluster.",

@@ -33,7 +33,7 @@ public class CacheAnnotationsExtension implements Extension {
      * scanned.
      */
     void addTypes(@Observes BeforeBeanDiscovery event, BeanManager beans) {
-        for (Class<?> type : new Class<?>[] {CacheInterceptor.class, CacheMethodsBean.class}) {
+        for (Class<?> type : BeanClasses.all()) {
             event.addAnnotatedType(beans.createAnnotatedType(type), type.getName());
         }
     }

@@ -30,8 +30,11 @@ public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
     @Discovery
     public void addTypes(ScannedClasses classes) {
         classes.add(CacheIntercepted.class.getName());
-        classes.add(CacheInterceptor.class.getName());
-        classes.add(CacheMethodsBean.class.getName());
+        if (BeanClasses.hasJta()) {
+            classes.add("jakarta.transaction.Transactional"); // a binding must be indexed, also without a transaction
+            // manager
+        }
+        BeanClasses.all().forEach(type -> classes.add(type.getName()));
     }
 
     /** Binds the interceptor to the annotated methods of a class. Called by the container. */

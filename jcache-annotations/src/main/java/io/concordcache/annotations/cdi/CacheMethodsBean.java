@@ -67,6 +67,11 @@ public class CacheMethodsBean {
         return methods().statistics();
     }
 
+    /** See {@link CacheMethods#joinTransaction}. */
+    public void joinTransaction() {
+        methods().joinTransaction();
+    }
+
     @PreDestroy
     void close() {
         methods().close();
@@ -109,12 +114,7 @@ public class CacheMethodsBean {
             if (!own.isUnsatisfied()) {
                 return own.get();
             }
-            try {
-                Class.forName("jakarta.transaction.Status", false, CacheMethodsBean.class.getClassLoader());
-            } catch (ClassNotFoundException e) {
-                return Transactions.NONE;
-            }
-            return JtaTransactions.find(beans);
+            return BeanClasses.hasJta() ? JtaTransactions.find(beans) : Transactions.NONE;
         }
 
         @Override

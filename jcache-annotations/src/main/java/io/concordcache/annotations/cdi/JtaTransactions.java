@@ -49,14 +49,26 @@ final class JtaTransactions implements Transactions {
 
     @Override
     public boolean afterCompletion(Consumer<Boolean> action) {
+        return register(() -> {}, action);
+    }
+
+    @Override
+    public void beforeCommit(Runnable action) {
+        var unused = register(action, committed -> {});
+    }
+
+    private boolean register(Runnable before, Consumer<Boolean> after) {
         try {
             registry.registerInterposedSynchronization(new Synchronization() {
+
                 @Override
-                public void beforeCompletion() {}
+                public void beforeCompletion() {
+                    before.run();
+                }
 
                 @Override
                 public void afterCompletion(int status) {
-                    action.accept(status == Status.STATUS_COMMITTED);
+                    after.accept(status == Status.STATUS_COMMITTED);
                 }
             });
             return true;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.annotations.ComputeOnce;
 import io.concordcache.annotations.EqualsKeyGenerator;
+import io.concordcache.raft.log.LogLines;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.se.SeContainer;
 import java.io.IOException;
@@ -457,15 +458,21 @@ class BadInputTest {
     }
 
     @Test
-    void aParameterWithoutAStableFormIsNamedAtTheCall() {
+    void aParameterWithoutAStableFormRunsUncachedWithOneWarning() {
         Anything anything = start(Anything.class);
         assertThat(anything.get("a", List.of("b"))).isEqualTo("a");
-        assertThatThrownBy(() -> anything.get("a", new Customer("b")))
-                .isInstanceOf(CacheException.class)
-                .hasMessageContaining(
-                        Anything.class.getName() + ".get(java.lang.String,java.lang.Object): parameter 2",
-                        Customer.class.getTypeName() + " have no stable form",
-                        "EqualsKeyGenerator");
+        try (LogLines log = new LogLines("io.concordcache")) {
+            assertThat(anything.get("b", new Customer("b"))).isEqualTo("b");
+            assertThat(anything.get("c", new Customer("b"))).isEqualTo("c");
+            assertThat(log.all())
+                    .filteredOn(line -> line.contains("not cached"))
+                    .singleElement()
+                    .asString()
+                    .contains(
+                            Anything.class.getName() + ".get(java.lang.String,java.lang.Object): parameter 2",
+                            Customer.class.getTypeName() + " have no stable form",
+                            "EqualsKeyGenerator");
+        }
     }
 
     @Test
@@ -475,8 +482,8 @@ class BadInputTest {
         assertThat(anything.of(new Customer("a"), null)).isNotEqualTo(anything.of(new Customer("b"), null));
         assertThat(anything.of(new Customer("a"), new int[] {1}))
                 .isEqualTo(anything.of(new Customer("a"), new int[] {1}));
-        assertThatThrownBy(() -> anything.of(new Customer("a"), new Object()))
-                .isInstanceOf(CacheException.class)
-                .hasMessageContaining("parameter 2", "does not implement java.io.Serializable");
+        Object unserializable = new Object();
+        assertThat(anything.of(new Customer("a"), unserializable))
+                .isNotEqualTo(anything.of(new Customer("a"), unserializable));
     }
 }

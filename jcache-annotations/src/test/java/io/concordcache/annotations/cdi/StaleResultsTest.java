@@ -146,12 +146,16 @@ class StaleResultsTest {
         new Thread(task).start();
     }
 
-    @BeforeAll
-    static void startContainer() throws IOException {
+    static void keepTransactionLogInMemory() {
         for (String store : new String[] {null, "communicationStore", "stateStore"}) {
             BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, store)
                     .setObjectStoreType(VolatileStore.class.getName());
         }
+    }
+
+    @BeforeAll
+    static void startContainer() throws IOException {
+        keepTransactionLogInMemory();
         transactions = com.arjuna.ats.jta.TransactionManager.transactionManager();
         provider = new ConcordCachingProvider();
         URI uri = startServer();
@@ -312,7 +316,7 @@ class StaleResultsTest {
     }
 
     @Test
-    void aPutInATransactionCachesTheValueAsItWasAtTheCall() throws Exception {
+    void aPutInATransactionCachesTheValueAsItIsAtTheCommit() throws Exception {
         Cache<GeneratedCacheKey, int[]> lists = manager.createCache(
                 "lists",
                 new MutableConfiguration<GeneratedCacheKey, int[]>().setTypes(GeneratedCacheKey.class, int[].class));
@@ -322,7 +326,7 @@ class StaleResultsTest {
         list[0] = 2;
         transactions.commit();
 
-        assertThat(lists.get(MethodKey.of("tea"))).containsExactly(1);
+        assertThat(lists.get(MethodKey.of("tea"))).containsExactly(2);
     }
 
     @Test

@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -134,6 +135,16 @@ public final class CacheClient {
         return Math.min(stamp, Stamp.next(Stamp.ZERO, began));
     }
 
+    /** Invalidates the in-flight loads of these keys, or of all if there are none. Returns the load timestamp after that. */
+    public long fenceLoads(List<Bytes> keys) {
+        if (loadStamp() == Stamp.ZERO) {
+            return Stamp.ZERO;
+        }
+        long fenced = execute(new Command.FenceLoads(cacheId, keys)).afterVersion();
+        // The fence of a partitioned cache has no single timestamp, but a new load timestamp covers it on every shard.
+        return Math.max(1, fenced == 0 ? loadStamp() : fenced);
+    }
+
     /** Returns the write condition for a load that began at this {@link #loadStamp}. */
     static Condition absentSince(long stamp) {
         return stamp == Stamp.ZERO ? Condition.ABSENT : new Condition.AbsentSince(stamp);
@@ -226,7 +237,7 @@ public final class CacheClient {
         return ExceptionTranslator.translate(failure, cacheName);
     }
 
-    private <T extends @Nullable Object> T call(Supplier<T> call) {
+    <T extends @Nullable Object> T call(Supplier<T> call) {
         try {
             return call.get();
         } catch (StoreException e) {
@@ -238,7 +249,7 @@ public final class CacheClient {
         return translate(RequestRejectedException.noSuchCache(cacheId));
     }
 
-    private Outcome requireCache(Outcome outcome) {
+    Outcome requireCache(Outcome outcome) {
         if (outcome.status() == Outcome.Status.NO_CACHE) {
             throw destroyed();
         }
@@ -261,6 +272,12 @@ public final class CacheClient {
     /** See {@link EntryReader#revision}. */
     long revision(Bytes key) {
         return reader.revision(key);
+    }
+
+    /** See {@link EntryReader#watchAbsence}. */
+    BooleanSupplier watchAbsence(Bytes key) {
+        BooleanSupplier watch = call(() -> reader.watchAbsence(key));
+        return () -> call(watch::getAsBoolean);
     }
 
     /** See {@link DecodedValue#isCurrent}. A null level means the cache's default. */

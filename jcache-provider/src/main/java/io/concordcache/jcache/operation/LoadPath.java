@@ -329,26 +329,13 @@ public final class LoadPath<K, V> {
         if (!loaderAndWriter.hasLoader() || keys.isEmpty()) {
             return;
         }
-        long stamp = fence(keys.stream().map(binding::key).toList());
+        // An in-flight load could store an older value first, and the reload would then be refused.
+        long stamp = client.fenceLoads(keys.stream().map(binding::key).toList());
         Map<Bytes, Bytes> values = new LinkedHashMap<>();
         loaderAndWriter
                 .loadAll(new ArrayList<>(keys))
                 .forEach((key, value) -> values.put(binding.key(key), binding.value(value)));
         var unused = replace(values, stamp);
-    }
-
-    /**
-     * Invalidates the in-flight loads of these keys: one of them could store an older value first, and the reload would
-     * then be refused. Returns the timestamp for the reload.
-     */
-    public long fence(List<Bytes> keys) {
-        if (client.loadStamp() == Stamp.ZERO) {
-            return Stamp.ZERO;
-        }
-        long fenced =
-                client.execute(new Command.FenceLoads(client.cacheId(), keys)).afterVersion();
-        // The fence of a partitioned cache has no single timestamp, but a new load timestamp covers it on every shard.
-        return Math.max(1, fenced == 0 ? client.loadStamp() : fenced);
     }
 
     /** Stores a value if its key has no entry and was not written after the timestamp. Returns whether it did. */

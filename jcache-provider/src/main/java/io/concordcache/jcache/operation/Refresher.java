@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Refresh-ahead for one cache: reloads old entries in the background when they are hit. The result is guarded like a
+ * Refresh-ahead for one cache: reloads old entries when they are hit, in the background or in the caller's thread. The result is guarded like a
  * load, or at feature level 1 by the version that was hit, so it can neither resurrect a removed key nor overwrite a
  * newer value. Thread-safe.
  */
@@ -72,7 +72,7 @@ public final class Refresher<K, V> {
     /** Returns a listener that refreshes with the given loader. */
     public ReadPath.HitListener<K> with(Function<? super K, ? extends @Nullable V> loader) {
         return (key, bytes, version) -> {
-            if (client.nowMillis() - Stamp.millis(version) >= afterMillis) {
+            if (isDue(version)) {
                 start(bytes, version, when -> reload(key, bytes, when, loader));
             }
         };
@@ -96,35 +96,88 @@ public final class Refresher<K, V> {
     }
 
     private void refresh(Bytes key, long version, Consumer<Condition> reload) {
-        Bytes name = ClusterLoadLocks.lockName("refresh", key);
+        Claim claim = lock(key, version);
+        if (claim != null) {
+            try (claim) {
+                reload.accept(claim.when);
+            } catch (RuntimeException e) {
+                claim.failed(e);
+            }
+        }
+    }
+
+    /** The right of one caller in the cluster to refresh an entry. It expires unless it is closed. */
+    public final class Claim implements AutoCloseable {
+        private final Bytes key;
+        private final long version;
+        private final long token;
+        private final Condition when;
+
+        private Claim(Bytes key, long version, long token) {
+            this.key = key;
+            this.version = version;
+            this.token = token;
+            this.when = condition(client.loadStamp(token));
+        }
+
+        private Condition condition(long stamp) {
+            return stamp == Stamp.ZERO ? new Condition.VersionIs(version) : new Condition.UnwrittenSince(stamp);
+        }
+
+        /** Replaces the entry, or removes it if the value is null, unless it was written after the load timestamp. Works also after {@link #close}. */
+        public boolean store(@Nullable Bytes value, long stamp) {
+            return replace(key, value, condition(stamp));
+        }
+
+        public void failed(Throwable cause) {
+            recordFailure(key, version, cause);
+        }
+
+        @Override
+        public void close() {
+            client.unlock(ClusterLoadLocks.lockName("refresh", key), token);
+        }
+    }
+
+    /** Lets the calling thread refresh an entry that is due. Returns null if another caller does it; otherwise blocks for a write. */
+    public @Nullable Claim claim(Bytes key, long version) {
+        return !Objects.equals(backedOff.get(key), version) && !Objects.equals(backedOff.put(key, version), version)
+                ? lock(key, version)
+                : null;
+    }
+
+    public boolean isDue(long version) {
+        return client.nowMillis() - Stamp.millis(version) >= afterMillis;
+    }
+
+    private @Nullable Claim lock(Bytes key, long version) {
         try {
-            Outcome lock = client.tryLock(name, client.lockMillis());
+            Outcome lock = client.tryLock(ClusterLoadLocks.lockName("refresh", key), client.lockMillis());
             if (!lock.held()) {
                 backedOff.put(key, version);
-                return;
+                return null;
             }
-            try {
-                long stamp = client.loadStamp(lock.afterVersion());
-                Entry now = client.getFromReplica(key);
-                if (now != null && now.version() == version) {
-                    reload.accept(
-                            stamp == Stamp.ZERO
-                                    ? new Condition.VersionIs(version)
-                                    : new Condition.UnwrittenSince(stamp));
-                }
-            } finally {
-                client.unlock(name, lock.afterVersion());
+            Claim claim = new Claim(key, version, lock.afterVersion());
+            Entry now = client.getFromReplica(key);
+            if (now != null && now.version() == version) {
+                return claim;
             }
+            claim.close();
         } catch (RuntimeException e) {
-            backedOff.put(key, version);
-            client.loads().refreshFailures.increment();
-            if (!isFailing) {
-                isFailing = true;
-                LOG.warn(
-                        "A refresh in cache '{}' failed; entries keep their values until they expire",
-                        client.cacheName(),
-                        e);
-            }
+            recordFailure(key, version, e);
+        }
+        return null;
+    }
+
+    private void recordFailure(Bytes key, long version, Throwable cause) {
+        backedOff.put(key, version);
+        client.loads().refreshFailures.increment();
+        if (!isFailing) {
+            isFailing = true;
+            LOG.warn(
+                    "A refresh in cache '{}' failed; entries keep their values until they expire",
+                    client.cacheName(),
+                    cause);
         }
     }
 
@@ -133,16 +186,21 @@ public final class Refresher<K, V> {
         if (!binding.key(key).equals(bytes)) {
             return; // the caller has since mutated the key
         }
-        Mutation result = value == null ? Mutation.REMOVE : new Mutation.Put(binding.value(value), expiry.forRefresh());
+        var unused = replace(bytes, value == null ? null : binding.value(value), when);
+    }
+
+    private boolean replace(Bytes bytes, @Nullable Bytes value, Condition when) {
+        Mutation result = value == null ? Mutation.REMOVE : new Mutation.Put(value, expiry.forRefresh());
         Command.Write write = new Command.Write(client.cacheId(), bytes, when, result);
         List<Outcome> outcomes = CacheClient.unlessFull(() -> client.tryWrites(List.of(write)));
         if (outcomes == null) { // the entry is known to be outdated
             var unused = client.tryWrites(LoadPath.withMutation(List.of(write), Mutation.REMOVE));
             client.loads().refreshFailures.increment();
-            return;
+            return false;
         }
         boolean isStored = outcomes.get(0).held();
         (isStored ? client.loads().refreshes : client.loads().refused).increment();
         isFailing = false;
+        return isStored;
     }
 }

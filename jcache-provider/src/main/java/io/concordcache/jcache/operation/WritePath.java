@@ -247,7 +247,8 @@ public final class WritePath<K, V> {
         return write(binding.key(key), Condition.PRESENT, new Mutation.Touch(ttl), Returning.NOTHING);
     }
 
-    private void writeThrough(K key, V value) {
+    /** Calls the cache writer, if there is one, and stores nothing. */
+    public void writeThrough(K key, V value) {
         if (loaderAndWriter.writesThrough()) {
             loaderAndWriter.write(new ConcordEntry<>(key, value));
         }

@@ -1,6 +1,8 @@
 package io.concordcache.spring.cache;
 
 import io.concordcache.raft.log.Causes;
+import io.concordcache.transactions.CacheTransaction;
+import io.concordcache.transactions.GuardedLoad;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +38,7 @@ final class AsyncLoadCoordinator {
     record Call(
             Object key,
             Supplier<? extends CompletableFuture<?>> loader,
-            @Nullable TransactionScope transaction,
+            @Nullable CacheTransaction transaction,
             Executor executor,
             BiConsumer<@Nullable Object, RuntimeException> onStoreFailure) {}
 
@@ -90,10 +92,8 @@ final class AsyncLoadCoordinator {
         if (awaited != null && failure != null && awaited.load.isShareable()) {
             return CompletableFuture.failedFuture(failure);
         }
-        InFlightLoad mine = new InFlightLoad(cache.beginLoad(call.key, call.transaction, null));
-        boolean isAlone = waits >= MAX_WAITS
-                || (awaited != null && !awaited.ended.isDone())
-                || (call.transaction != null && call.transaction.change(cache, call.key) != null);
+        InFlightLoad mine = new InFlightLoad(cache.load(call.key, call.transaction, request -> request.begin(null)));
+        boolean isAlone = waits >= MAX_WAITS || (awaited != null && !awaited.ended.isDone()) || mine.load.isPrivate();
         InFlightLoad other = isAlone ? null : flights.putIfAbsent(call.key, mine);
         if (other == null || Thread.currentThread().equals(other.owner)) {
             return runLoader(call, mine);
@@ -130,7 +130,7 @@ final class AsyncLoadCoordinator {
 
     private @Nullable Object store(Call call, InFlightLoad mine, @Nullable Object value) {
         try {
-            mine.load.store(value);
+            cache.store(mine.load, value);
         } catch (RuntimeException e) {
             call.onStoreFailure.accept(value, e);
         } finally {

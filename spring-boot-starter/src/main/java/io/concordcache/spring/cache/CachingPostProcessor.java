@@ -31,6 +31,7 @@ public final class CachingPostProcessor implements BeanPostProcessor, PriorityOr
 
     private final ConfigurableBeanFactory beans;
     private final ErrorPolicy errors;
+    private final TransactionTracker transactions;
     private final Map<String, SpringCacheManager> managers = new ConcurrentHashMap<>();
 
     /** Never shut down: calls after shutdown fail on the closed manager, and idle threads exit. */
@@ -43,6 +44,7 @@ public final class CachingPostProcessor implements BeanPostProcessor, PriorityOr
     public CachingPostProcessor(ConfigurableBeanFactory beans, Environment environment) {
         this.beans = beans;
         this.errors = ErrorPolicy.of(environment);
+        this.transactions = new TransactionTracker(environment, () -> springHandler.get());
         this.pool = new OffloadExecutor(MAX_THREADS, KEEP_ALIVE, task -> {
             Thread thread = DetachedContext.thread("concord-spring", task);
             thread.setContextClassLoader(beans.getBeanClassLoader()); // methods run on it after a miss
@@ -67,17 +69,14 @@ public final class CachingPostProcessor implements BeanPostProcessor, PriorityOr
                 && bean.getClass() == JCacheCacheManager.class
                 && original.getCacheManager() instanceof ConcordCacheManager concord) {
             SpringCacheManager manager = new SpringCacheManager(
-                    original,
-                    concord,
-                    beans.getBeanProvider(CacheSetup.class).getIfAvailable(),
-                    TransactionTracker.of(concord, () -> springHandler.get()),
-                    pool);
+                    original, concord, beans.getBeanProvider(CacheSetup.class).getIfAvailable(), transactions, pool);
             managers.put(name, manager);
+            transactions.coordinator().register(concord);
             return manager;
         }
         if (bean instanceof CacheInterceptor original) {
             CacheInterceptor interceptor = bean.getClass() == CacheInterceptor.class
-                    ? new GuardedCacheInterceptor(original, beans, errors)
+                    ? new GuardedCacheInterceptor(original, beans, errors, transactions)
                     : original;
             springHandler = interceptor::getErrorHandler;
             return interceptor;
@@ -88,16 +87,11 @@ public final class CachingPostProcessor implements BeanPostProcessor, PriorityOr
         }
         if (bean instanceof JCacheInterceptor interceptor) {
             jcacheHandler = interceptor::getErrorHandler;
+            return bean.getClass() == JCacheInterceptor.class
+                    ? new GuardedJCacheInterceptor(interceptor, transactions)
+                    : bean;
         }
-        if (TransactionTracker.ARE_PRESENT) {
-            SpringTransactions.onBegin(bean, this::joinTransaction);
-        }
+        transactions.observe(bean);
         return bean;
-    }
-
-    private void joinTransaction() {
-        for (SpringCacheManager manager : managers.values()) {
-            manager.transactions().begun();
-        }
     }
 }

@@ -1,9 +1,18 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.raft.log.Log;
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.CacheEvictOperation;
@@ -11,19 +20,24 @@ import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationInvocationContext;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
+import org.springframework.cache.interceptor.CachePutOperation;
 import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.interceptor.CacheableOperation;
+import org.springframework.util.ObjectUtils;
 
 /** Spring's interceptor of cache annotations, which gives each an {@link InvocationCacheView}. Other caches are left alone. Thread-safe. */
 @SuppressWarnings("serial") // as its superclass, whose collaborators are not serializable either
 final class GuardedCacheInterceptor extends CacheInterceptor {
-    /** Spring resolves all caches of a call on its thread, before any method runs. */
-    private static final ThreadLocal<@Nullable InvocationWrites> RESOLVING = new ThreadLocal<>();
+    private static final Logger LOG = Log.of(GuardedCacheInterceptor.class);
 
     private final ErrorPolicy errors;
+    private final TransactionTracker transactions;
+    private final Set<Method> warned = ConcurrentHashMap.newKeySet();
 
     /** Takes the place of an interceptor that is not initialized yet. */
-    GuardedCacheInterceptor(CacheInterceptor original, BeanFactory beans, ErrorPolicy errors) {
+    GuardedCacheInterceptor(
+            CacheInterceptor original, BeanFactory beans, ErrorPolicy errors, TransactionTracker transactions) {
+        this.transactions = transactions;
         configure(original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
         setCacheOperationSource(original.getCacheOperationSource());
         setBeanFactory(beans);
@@ -33,12 +47,82 @@ final class GuardedCacheInterceptor extends CacheInterceptor {
     @Override
     protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method, Object[] args) {
         InvocationWrites invocation = new InvocationWrites(method.getReturnType());
-        InvocationWrites outer = RESOLVING.get();
-        RESOLVING.set(invocation);
-        try {
-            return invocation.complete(() -> super.execute(() -> invocation.invoke(invoker), target, method, args));
-        } finally {
-            RESOLVING.set(outer);
+        InvocationScope scope = new InvocationScope(
+                transactions, method, target, invocation, result -> dryRun(target, method, args, result));
+        return invocation.complete(() -> scope.run(
+                () -> super.execute(() -> invocation.invoke(() -> scope.invoke(invoker)), target, method, args)));
+    }
+
+    /** Returns the puts and evictions that follow a method. */
+    List<CacheOperation> lateChanges(Method method, Class<?> targetClass) {
+        Collection<CacheOperation> all =
+                Objects.requireNonNull(getCacheOperationSource()).getCacheOperations(method, targetClass);
+        return all == null
+                ? List.of()
+                : all.stream()
+                        .filter(each -> each instanceof CachePutOperation
+                                || (each instanceof CacheEvictOperation evict && !evict.isBeforeInvocation()))
+                        .toList();
+    }
+
+    static boolean needsResult(String expression) {
+        return expression.contains("#result");
+    }
+
+    private void dryRun(Object target, Method method, Object[] args, InvocationScope.@Nullable Result result) {
+        Class<?> targetClass = AopProxyUtils.ultimateTargetClass(target);
+        for (CacheOperation operation : lateChanges(method, targetClass)) {
+            try {
+                new DryRun(getCacheOperationMetadata(operation, method, targetClass), args, target).run(result);
+            } catch (RuntimeException e) {
+                LOG.debug("The key of {} is not known before a commit", operation, e);
+            }
+        }
+    }
+
+    /** Evaluates an annotation without fixing its key and condition for the real change. */
+    private final class DryRun extends CacheOperationContext {
+        DryRun(CacheOperationMetadata metadata, Object[] args, Object target) {
+            super(metadata, args, target);
+        }
+
+        void run(InvocationScope.@Nullable Result result) {
+            CacheOperation operation = getOperation();
+            Object value = result == null
+                    ? null
+                    : result.value() instanceof CompletableFuture<?> future ? future.getNow(null) : result.value();
+            value = operation instanceof CachePutOperation ? ObjectUtils.unwrapOptional(value) : value;
+            if (result == null
+                    ? !needsResult(operation.getCondition()) && !isConditionPassing(null)
+                    : !isConditionPassing(value) || !canPutToCache(value)) {
+                return;
+            }
+            if (operation instanceof CacheEvictOperation evict && evict.isCacheWide()) {
+                super.getCaches().forEach(Cache::clear);
+                return;
+            }
+            Object key = generateKey(result == null && needsResult(operation.getKey()) ? guessResult() : value);
+            if (key != null) {
+                super.getCaches().forEach(cache -> cache.evict(key));
+            }
+        }
+
+        /** A method that saves an entity usually returns one with the same key. A wrong guess costs a miss. */
+        private @Nullable Object guessResult() {
+            Method method = getMethod();
+            Object guess = Stream.of(getArgs())
+                    .filter(method.getReturnType()::isInstance)
+                    .findFirst()
+                    .orElse(null);
+            if (guess == null
+                    && !transactions.beginsTransaction(method, getTarget().getClass())
+                    && warned.add(method)) {
+                LOG.warn(
+                        "A transaction commits inside {} before its #result gives the cache key, so a crash in between could leave an old value;"
+                                + " make the method @Transactional, or take the key from its arguments",
+                        method);
+            }
+            return guess;
         }
     }
 
@@ -49,9 +133,11 @@ final class GuardedCacheInterceptor extends CacheInterceptor {
                 super.getCaches(context, resolver),
                 context.getOperation() instanceof CacheableOperation
                         ? InvocationCacheView.Kind.LOAD
-                        : InvocationCacheView.Kind.CHANGE,
+                        : context.getOperation() instanceof CacheEvictOperation
+                                ? InvocationCacheView.Kind.EVICTION
+                                : InvocationCacheView.Kind.CHANGE,
                 errors,
-                RESOLVING.get());
+                InvocationScope.current());
         if (!(context.getOperation() instanceof CacheEvictOperation)) {
             InvocationCacheView.declare(views, context, CachedTypes::ofResult);
         }

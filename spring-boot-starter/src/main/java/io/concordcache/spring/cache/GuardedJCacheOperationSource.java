@@ -43,7 +43,7 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource {
                     resolver.resolveCaches(context),
                     isLoad ? InvocationCacheView.Kind.LOAD : InvocationCacheView.Kind.CHANGE,
                     errors,
-                    null);
+                    InvocationScope.ofJsr107());
             if (context.getOperation() instanceof JCacheOperation<?> operation
                     && (operation.getCacheAnnotation() instanceof CacheResult
                             || operation.getCacheAnnotation() instanceof CachePut)) {

@@ -1,6 +1,9 @@
 package io.concordcache.spring.cache;
 
-import io.concordcache.jcache.LoadMark;
+import io.concordcache.transactions.CacheTarget;
+import io.concordcache.transactions.CacheTransaction;
+import io.concordcache.transactions.GuardedLoad;
+import io.concordcache.transactions.ReadMark;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -9,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -28,12 +32,18 @@ final class InvocationCacheView implements Cache {
         /** It stores the result of a miss. */
         LOAD,
         /** The annotation changes the cache. */
-        CHANGE
+        CHANGE,
+
+        /** It has none: the annotation is {@code @CacheEvict}. */
+        EVICTION
     }
 
     private final SpringCache cache;
     private final Kind kind;
     private final ErrorPolicy errors;
+
+    /** Null with an interceptor that Concord could not replace. */
+    private final @Nullable InvocationScope scope;
 
     /** Null for an annotation of JSR-107, which has one cache and no asynchronous results. */
     private final @Nullable InvocationWrites invocation;
@@ -41,35 +51,48 @@ final class InvocationCacheView implements Cache {
     /** Stores the result of the method; null if it must not be stored. */
     private volatile @Nullable Function<Object, GuardedLoad> load;
 
-    private InvocationCacheView(
-            SpringCache cache, Kind kind, ErrorPolicy errors, @Nullable InvocationWrites invocation) {
+    private InvocationCacheView(SpringCache cache, Kind kind, ErrorPolicy errors, @Nullable InvocationScope scope) {
         this.cache = cache;
         this.kind = kind;
         this.errors = errors;
-        this.invocation = invocation;
+        this.scope = scope;
+        this.invocation = scope == null ? null : scope.writes();
+        if (scope != null && kind != Kind.LOAD) {
+            scope.expectChanges();
+        }
+        if (invocation != null && kind == Kind.EVICTION) {
+            invocation.expectEviction(cache.pool());
+        }
         if (invocation != null) {
             invocation.usesConcord();
         }
         if (invocation != null
                 && invocation.isAsynchronous()
                 && kind == Kind.LOAD) { // Spring may look into the first of several caches only
-            LoadMark began = cache.mark();
-            TransactionScope transaction = cache.transaction();
-            load = key -> cache.beginLoad(key, transaction, began);
+            ReadMark began = cache.mark();
+            CacheTransaction transaction = cache.transaction();
+            load = key -> cache.load(key, transaction, request -> request.begin(began));
         }
     }
 
     /** Views of the caches that are Concord's, and the others as they are. */
     static Collection<? extends Cache> viewsOf(
-            Collection<? extends Cache> caches, Kind kind, ErrorPolicy errors, @Nullable InvocationWrites invocation) {
+            Collection<? extends Cache> caches, Kind kind, ErrorPolicy errors, @Nullable InvocationScope scope) {
+        BiConsumer<CacheTarget, @Nullable Object> prediction = scope == null ? null : scope.prediction();
         List<Cache> views = new ArrayList<>(caches.size());
         for (Cache each : caches) {
             // Spring's decorator would hide the load, and a SpringCache follows transactions by itself.
             Cache target = each instanceof TransactionAwareCacheDecorator aware ? aware.getTargetCache() : each;
-            views.add(
-                    target instanceof SpringCache ours
-                            ? new InvocationCacheView(ours, kind, errors, invocation)
-                            : each);
+            if (prediction != null) {
+                views.add(new DryRunCache(each.getName(), key -> {
+                    if (target instanceof SpringCache ours) {
+                        prediction.accept(ours.target(), key);
+                    }
+                }));
+            } else {
+                views.add(
+                        target instanceof SpringCache ours ? new InvocationCacheView(ours, kind, errors, scope) : each);
+            }
         }
         return views;
     }
@@ -100,21 +123,46 @@ final class InvocationCacheView implements Cache {
 
     @Override
     public @Nullable ValueWrapper get(Object key) {
-        return find(key, cache.transaction());
+        endEvictions();
+        CacheTransaction transaction = cache.transaction();
+        ValueWrapper hit = find(key, transaction);
+        if (hit == null || scope == null || !scope.mayRefresh()) {
+            return hit;
+        }
+        GuardedLoad refresh = cache.beginRefresh(key, transaction);
+        if (refresh != null) {
+            scope.addRefresh(refresh);
+            load = missed -> refresh;
+        }
+        return scope.isRefreshing() ? null : hit;
     }
 
-    private @Nullable ValueWrapper find(Object key, @Nullable TransactionScope transaction) {
+    private void endEvictions() {
+        if (invocation != null) {
+            invocation.endEvictions();
+        }
+    }
+
+    private boolean tolerates(Throwable failure, Object key) {
+        return errors.tolerates(failure, cache) || cache.target().isUncacheable(key, failure);
+    }
+
+    private boolean isRolledBack() {
+        return scope != null && scope.isRolledBack();
+    }
+
+    private @Nullable ValueWrapper find(Object key, @Nullable CacheTransaction transaction) {
         try {
             ValueWrapper hit = cache.find(key, transaction);
             if (hit == null) {
-                GuardedLoad begun = cache.beginLoad(key, transaction, null);
+                GuardedLoad begun = cache.load(key, transaction, request -> request.begin(null));
                 load = missed -> begun;
             }
             errors.lookupSucceeded(cache);
             return hit;
         } catch (RuntimeException e) {
             load = null;
-            if (errors.tolerates(e, cache)) {
+            if (tolerates(e, key)) {
                 return null;
             }
             throw e;
@@ -132,7 +180,7 @@ final class InvocationCacheView implements Cache {
     @Override
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
-        MemoizedLoader loader = new MemoizedLoader(key, valueLoader);
+        MemoizedLoader loader = new MemoizedLoader(key, valueLoader, this::isRolledBack);
         try {
             Object value = cache.get(key, loader);
             errors.lookupSucceeded(cache);
@@ -142,7 +190,7 @@ final class InvocationCacheView implements Cache {
         } catch (RuntimeException e) {
             if (loader.hasValue()) {
                 storeFailed(key, loader.get(), e);
-            } else if (!errors.tolerates(e, cache)) {
+            } else if (!tolerates(e, key)) {
                 errors.handler().handleCacheGetError(e, cache, key);
             }
             return (T) loader.get();
@@ -150,7 +198,7 @@ final class InvocationCacheView implements Cache {
     }
 
     private void storeFailed(Object key, @Nullable Object value, RuntimeException failure) {
-        if (!errors.tolerates(failure, cache)) {
+        if (!tolerates(failure, key)) {
             errors.handler().handleCachePutError(failure, cache, key, value);
         }
     }
@@ -158,7 +206,9 @@ final class InvocationCacheView implements Cache {
     /** Blocks an ordinary thread, so that after a miss the method runs on it, with its transaction and security context. */
     @Override
     public @Nullable CompletableFuture<?> retrieve(Object key) {
-        TransactionScope transaction = cache.transaction();
+        endEvictions();
+        cache.warnIfRefreshed();
+        CacheTransaction transaction = cache.transaction();
         if (!EventLoops.isCurrent()) {
             try {
                 Object hit = cache.retrieved(find(key, transaction));
@@ -177,6 +227,7 @@ final class InvocationCacheView implements Cache {
     @Override
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
+        cache.warnIfRefreshed();
         AtomicBoolean hasRun = new AtomicBoolean();
         Supplier<CompletableFuture<T>> loader = () -> {
             hasRun.set(true);
@@ -191,7 +242,7 @@ final class InvocationCacheView implements Cache {
         var unused = retrieved.thenRun(() -> errors.lookupSucceeded(cache));
         return AsyncLoadCoordinator.compose(
                 Runnable::run,
-                () -> retrieved.exceptionallyCompose(failure -> !hasRun.get() && errors.tolerates(failure, cache)
+                () -> retrieved.exceptionallyCompose(failure -> !hasRun.get() && tolerates(failure, key)
                         ? valueLoader.get()
                         : CompletableFuture.failedFuture(failure)));
     }
@@ -205,7 +256,14 @@ final class InvocationCacheView implements Cache {
                     if (kind == Kind.LOAD) {
                         store(key, value);
                     } else {
-                        cache.put(key, value);
+                        cache.target()
+                                .applyAnnotation(
+                                        key,
+                                        () -> cache.putGuarded(
+                                                key,
+                                                value,
+                                                scope == null ? cache.transaction() : scope.transactionOfChange()),
+                                        () -> remove(null));
                     }
                 },
                 e -> errors.handler().handleCachePutError(e, cache, key, value));
@@ -214,11 +272,11 @@ final class InvocationCacheView implements Cache {
     private void store(Object key, @Nullable Object value) {
         Function<Object, GuardedLoad> begun = load;
         try {
-            if (begun != null) {
-                begun.apply(key).store(value);
+            if (begun != null && !isRolledBack()) {
+                cache.store(begun.apply(key), value);
             }
         } catch (RuntimeException e) {
-            if (!errors.tolerates(e, cache)) {
+            if (!tolerates(e, key)) {
                 throw e;
             }
         }
@@ -231,26 +289,36 @@ final class InvocationCacheView implements Cache {
 
     @Override
     public void evict(Object key) {
-        write(() -> cache.evict(key), e -> errors.handler().handleCacheEvictError(e, cache, key));
+        write(() -> remove(key), e -> errors.handler().handleCacheEvictError(e, cache, key));
     }
 
     /** Spring calls this before the method, and ignores the result. */
     @Override
     public boolean evictIfPresent(Object key) {
-        writeEarly(() -> cache.evict(key), e -> errors.handler().handleCacheEvictError(e, cache, key));
+        writeEarly(() -> remove(key), e -> errors.handler().handleCacheEvictError(e, cache, key));
         return false;
     }
 
     @Override
     public void clear() {
-        write(cache::clear, e -> errors.handler().handleCacheClearError(e, cache));
+        write(() -> remove(null), e -> errors.handler().handleCacheClearError(e, cache));
     }
 
     /** As {@link #evictIfPresent}. */
     @Override
     public boolean invalidate() {
-        writeEarly(cache::clear, e -> errors.handler().handleCacheClearError(e, cache));
+        writeEarly(() -> remove(null), e -> errors.handler().handleCacheClearError(e, cache));
         return false;
+    }
+
+    /** @param key null for all entries */
+    private void remove(@Nullable Object key) {
+        InvocationScope call = scope;
+        cache.target()
+                .applyAnnotation(
+                        key,
+                        call == null ? () -> cache.remove(key) : () -> call.evict(cache.target(), key),
+                        () -> remove(null));
     }
 
     /** @param handler called here, because Spring does not see the failure */

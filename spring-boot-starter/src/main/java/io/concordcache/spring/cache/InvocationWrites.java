@@ -1,9 +1,12 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.transactions.CacheTransaction;
+import io.concordcache.transactions.TransactionCoordinator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
@@ -22,6 +25,14 @@ final class InvocationWrites {
 
     /** Guarded by this. */
     private CompletableFuture<Void> writes = DONE;
+
+    /** The number of caches that the annotations evict from, counted before any write. */
+    private int evictions;
+
+    private @Nullable Executor evictionPool;
+
+    /** The evictions that hold their locks until all have been made. */
+    private final AtomicReference<@Nullable CacheTransaction> group = new AtomicReference<>();
 
     private volatile boolean usesConcord;
     private volatile boolean hasQueuedEarlyWrite;
@@ -45,6 +56,46 @@ final class InvocationWrites {
         usesConcord = true;
     }
 
+    void expectEviction(Executor pool) {
+        evictions++;
+        evictionPool = pool;
+    }
+
+    /**
+     * Returns what makes the call's immediate evictions take effect together, so that one entry is not computed again from the old value of another.
+     * Null if there is only one, or their end cannot be observed.
+     */
+    @Nullable
+    CacheTransaction evictionGroup(TransactionCoordinator coordinator) {
+        return evictions < 2 || (hasReturned && !isAsynchronous)
+                ? null
+                : group.updateAndGet(open -> open == null ? coordinator.create(CacheTransaction.Mode.COMMITTED) : open);
+    }
+
+    /** Releases the locks of the evictions so far. */
+    void endEvictions() {
+        if (evictions > 1 && evictionPool != null) {
+            write(
+                    () -> {
+                        CacheTransaction open = group.getAndSet(null);
+                        RuntimeException failure = open == null ? null : open.complete(true);
+                        if (failure != null) {
+                            throw failure;
+                        }
+                    },
+                    evictionPool);
+        }
+    }
+
+    /** Fails the call, unless an earlier write has. */
+    void fail(RuntimeException failure) {
+        queue(
+                () -> {
+                    throw failure;
+                },
+                Runnable::run);
+    }
+
     /** Whether the calling thread must not wait for a write. */
     boolean mustQueue() {
         return isAsynchronous && EventLoops.isCurrent();
@@ -60,11 +111,7 @@ final class InvocationWrites {
             try {
                 write.run();
             } catch (RuntimeException e) {
-                queue(
-                        () -> {
-                            throw e;
-                        },
-                        Runnable::run);
+                fail(e);
             }
         }
     }
@@ -94,6 +141,7 @@ final class InvocationWrites {
     /** Calls the method, after the writes that precede it. */
     @Nullable
     Object invoke(CacheOperationInvoker invoker) {
+        endEvictions();
         if (!hasQueuedEarlyWrite) {
             return invoker.invoke();
         }
@@ -117,6 +165,7 @@ final class InvocationWrites {
         try {
             result = handling.get();
         } finally {
+            endEvictions();
             hasReturned = true;
         }
         if (!usesConcord) {
@@ -127,9 +176,13 @@ final class InvocationWrites {
             return result;
         }
         if (result instanceof CompletionStage<?> stage) {
-            return stage.thenCompose(value -> drain().<@Nullable Object>thenApply(done -> value));
+            return stage.whenComplete((value, failure) -> endEvictions())
+                    .thenCompose(value -> drain().<@Nullable Object>thenApply(done -> value));
         }
-        return ReactorSupport.completingAfter(result, this::drain);
+        return ReactorSupport.completingAfter(result, () -> {
+            endEvictions();
+            return drain();
+        });
     }
 
     private void throwFailure() {

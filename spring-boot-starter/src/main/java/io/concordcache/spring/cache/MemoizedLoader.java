@@ -1,6 +1,7 @@
 package io.concordcache.spring.cache;
 
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueRetrievalException;
 
@@ -8,12 +9,19 @@ import org.springframework.cache.Cache.ValueRetrievalException;
 final class MemoizedLoader {
     private final Object key;
     private final Callable<?> loader;
+    private final BooleanSupplier isRolledBack;
     private volatile boolean hasValue;
     private volatile @Nullable Object value;
 
-    MemoizedLoader(Object key, Callable<?> loader) {
+    /** @param isRolledBack tells afterwards whether the value is from a transaction that did not commit */
+    MemoizedLoader(Object key, Callable<?> loader, BooleanSupplier isRolledBack) {
+        this.isRolledBack = isRolledBack;
         this.key = key;
         this.loader = loader;
+    }
+
+    boolean isRolledBack() {
+        return isRolledBack.getAsBoolean();
     }
 
     boolean hasValue() {
@@ -30,17 +38,11 @@ final class MemoizedLoader {
         return value;
     }
 
-    /** Runs the loader in any case, as a refresh does. */
-    @Nullable
-    Object load() {
+    private @Nullable Object load() {
         try {
             return loader.call();
         } catch (Exception e) {
-            throw failure(e);
+            throw new ValueRetrievalException(key, loader, e);
         }
-    }
-
-    ValueRetrievalException failure(@Nullable Throwable cause) {
-        return new ValueRetrievalException(key, loader, cause);
     }
 }

@@ -1,39 +1,50 @@
 package io.concordcache.spring.cache;
 
-import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCacheManager;
-import io.concordcache.jcache.ConcordConfiguration;
 import io.concordcache.jcache.DeferredInvalidations;
-import io.concordcache.jcache.LoadMark;
 import io.concordcache.jcache.Versioned;
+import io.concordcache.transactions.CacheAccess;
+import io.concordcache.transactions.CacheTarget;
+import io.concordcache.transactions.CacheTransaction;
+import io.concordcache.transactions.Eviction;
+import io.concordcache.transactions.GuardedLoad;
+import io.concordcache.transactions.ReadMark;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import javax.cache.integration.CacheLoaderException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.jcache.JCacheCache;
 
 /**
  * Spring's cache on a Concord cache. Only {@code retrieve} does not block. Every failure is thrown; one that may leave a stale entry
- * also defers an invalidation. A put that a full store refuses is an eviction instead. In a transaction, evictions are repeated after
- * its end, and puts are private until the commit. Thread-safe.
+ * also defers an invalidation. A put that a full store refuses is an eviction instead. Transactions follow {@link CacheTransaction}. Thread-safe.
  */
 final class SpringCache extends JCacheCache {
     private final ReopeningCache cache;
     private final ConcordCacheManager manager;
     private final TransactionTracker transactions;
+    private final BooleanSupplier isTransactionAware;
+    private final CacheTarget target;
+    private final AtomicBoolean warnedOfRefresh = new AtomicBoolean();
+
+    /** The cache of the last lookup, which {@link #needsRefreshes} describes. */
+    private volatile @Nullable ConcordCache<?, ?> inspected;
+
+    private volatile boolean needsRefreshes;
+
     private final Executor pool;
     private final AsyncLoadCoordinator asyncLoads;
     private final LongAdder fallbacks = new LongAdder();
@@ -42,11 +53,18 @@ final class SpringCache extends JCacheCache {
     private final Map<Method, Class<?>> declaredFor = new ConcurrentHashMap<>();
 
     /** @param pool for steps that block, on behalf of callers that must not */
-    SpringCache(ReopeningCache cache, boolean allowNullValues, TransactionTracker transactions, Executor pool) {
+    SpringCache(
+            ReopeningCache cache,
+            boolean allowNullValues,
+            BooleanSupplier isTransactionAware,
+            TransactionTracker transactions,
+            Executor pool) {
         super(cache, allowNullValues);
         this.cache = cache;
         this.manager = cache.getCacheManager().unwrap(ConcordCacheManager.class);
         this.transactions = transactions;
+        this.isTransactionAware = isTransactionAware;
+        this.target = new Target(cache.getName());
         this.pool = pool;
         this.asyncLoads = new AsyncLoadCoordinator(this, pool);
     }
@@ -69,7 +87,7 @@ final class SpringCache extends JCacheCache {
     }
 
     @Nullable
-    TransactionScope transaction() {
+    CacheTransaction transaction() {
         return transactions.current();
     }
 
@@ -77,8 +95,12 @@ final class SpringCache extends JCacheCache {
         return manager.store().isDegraded();
     }
 
-    LoadMark mark() {
-        return manager.mark();
+    CacheTarget target() {
+        return target;
+    }
+
+    ReadMark mark() {
+        return transactions.coordinator().mark();
     }
 
     Object toStored(@Nullable Object value) {
@@ -87,8 +109,18 @@ final class SpringCache extends JCacheCache {
 
     // Reads
 
-    private TransactionScope.@Nullable Change ownChange(Object key, @Nullable TransactionScope transaction) {
-        return transaction == null ? null : transaction.change(this, key);
+    private CacheTransaction.@Nullable Lookup ownChange(Object key, @Nullable CacheTransaction transaction) {
+        return transaction == null || transaction.isEmpty()
+                ? null
+                : cache.<CacheTransaction.@Nullable Lookup>call(opened -> transaction.lookUp(opened, key));
+    }
+
+    private ConcordCache<Object, Object> inspect(ConcordCache<Object, Object> opened) {
+        if (!opened.equals(inspected)) {
+            needsRefreshes = CacheAccess.of(opened).needsRefreshes();
+            inspected = opened;
+        }
+        return opened;
     }
 
     @Override
@@ -96,19 +128,21 @@ final class SpringCache extends JCacheCache {
         return lookup(key, transaction());
     }
 
-    private @Nullable Object lookup(Object key, @Nullable TransactionScope transaction) {
-        TransactionScope.Change own = ownChange(key, transaction);
-        return own == null ? cache.get(key) : own.value();
+    private @Nullable Object lookup(Object key, @Nullable CacheTransaction transaction) {
+        CacheTransaction.Lookup own = ownChange(key, transaction);
+        return own == null
+                ? cache.<@Nullable Object>call(opened -> inspect(opened).get(key))
+                : own.value();
     }
 
     @Nullable
-    ValueWrapper find(Object key, @Nullable TransactionScope transaction) {
+    ValueWrapper find(Object key, @Nullable CacheTransaction transaction) {
         return toValueWrapper(lookup(key, transaction));
     }
 
     /** As {@link #find} after a miss, which it does not count again. */
     @Nullable
-    ValueWrapper peek(Object key, @Nullable TransactionScope transaction) {
+    ValueWrapper peek(Object key, @Nullable CacheTransaction transaction) {
         return ownChange(key, transaction) != null
                 ? null
                 : toValueWrapper(cache.call(opened -> opened.getVersioned(key))
@@ -116,51 +150,59 @@ final class SpringCache extends JCacheCache {
                         .orElse(null));
     }
 
-    /** As {@link GuardedLoad#GuardedLoad}; blocks only to open the cache. */
-    GuardedLoad beginLoad(Object key, @Nullable TransactionScope transaction, @Nullable LoadMark since) {
-        return cache.call(opened -> new GuardedLoad(this, opened, key, transaction, since));
+    /** Begins a load; blocks only to open the cache. */
+    GuardedLoad load(
+            Object key, @Nullable CacheTransaction transaction, Function<GuardedLoad.Request, GuardedLoad> begin) {
+        return cache.call(opened -> begin.apply(request(opened, key, transaction)));
+    }
+
+    private GuardedLoad.Request request(
+            ConcordCache<Object, Object> opened, Object key, @Nullable CacheTransaction transaction) {
+        return new GuardedLoad.Request(target, CacheAccess.of(opened), key, transaction);
+    }
+
+    /** See {@link GuardedLoad.Request#beginRefresh}. */
+    @Nullable
+    GuardedLoad beginRefresh(Object key, @Nullable CacheTransaction transaction) {
+        ConcordCache<?, ?> opened = needsRefreshes ? inspected : null;
+        return opened == null
+                ? null
+                : new GuardedLoad.Request(target, CacheAccess.of(opened), key, transaction).beginRefresh();
+    }
+
+    void warnIfRefreshed() {
+        if (needsRefreshes) {
+            GuardedLoad.warnOfAsynchronousRefresh(getName(), warnedOfRefresh);
+        }
+    }
+
+    /** Stores a loaded value, unless the cache was destroyed meanwhile. */
+    void store(GuardedLoad load, @Nullable Object value) {
+        try {
+            var unused = load.store(toStoreValue(value));
+        } catch (IllegalStateException e) {
+            if (manager.isClosed()) {
+                throw e;
+            }
+        }
     }
 
     @Override
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
-        return (T) get(key, new MemoizedLoader(key, valueLoader));
+        return (T) get(key, new MemoizedLoader(key, valueLoader, () -> false));
     }
 
     @Nullable
     Object get(Object key, MemoizedLoader loader) {
-        TransactionScope transaction = transaction();
-        TransactionScope.Change own = ownChange(key, transaction);
-        Object stored = own == null ? getOrLoad(key, loader, transaction) : own.value();
-        return stored == null ? loader.get() : fromStoreValue(stored);
-    }
-
-    /** Null if the loaded value is of no use to other callers. */
-    private @Nullable Object getOrLoad(Object key, MemoizedLoader loader, @Nullable TransactionScope transaction) {
-        Thread caller = Thread.currentThread();
-        try {
-            return cache.<@Nullable Object>call(opened -> opened.get(key, missed -> {
-                if (!Thread.currentThread().equals(caller)) {
-                    return toStoreValue(loader.load()); // refresh-ahead
-                }
-                // The cache guards the time from now on, but a transaction may read an older snapshot.
-                GuardedLoad older = transaction == null ? null : new GuardedLoad(this, opened, key, transaction, null);
-                Object value = toStoreValue(loader.get());
-                return older == null || older.isShareable() ? value : null;
-            }));
-        } catch (CacheLoaderException e) {
-            if (e.getCause() instanceof ValueRetrievalException failure) {
-                throw loader.failure(failure.getCause());
-            } else if (e.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
-        }
+        CacheTransaction transaction = transaction();
+        return fromStoreValue(cache.call(opened ->
+                new SynchronizedLoad(this, inspect(opened), request(opened, key, transaction), loader).run()));
     }
 
     @Override
     public CompletableFuture<?> retrieve(Object key) {
-        TransactionScope transaction = transaction();
+        CacheTransaction transaction = transaction();
         return AsyncLoadCoordinator.<@Nullable Object>compose(
                 pool, () -> CompletableFuture.<@Nullable Object>completedFuture(retrieved(find(key, transaction))));
     }
@@ -188,63 +230,63 @@ final class SpringCache extends JCacheCache {
 
     @Override
     public void put(Object key, @Nullable Object value) {
-        Object stored = toStoreValue(value);
-        TransactionScope transaction = transaction();
-        boolean hasCache = change(key, opened -> {
-            if (transaction == null) {
-                putOrInvalidate(opened, key, stored);
-            } else {
-                putAtCommit(opened, key, stored, transaction);
-            }
-            return true;
-        });
-        if (!hasCache && transaction != null) {
-            transaction.changed(this, key, TransactionScope.Change.EVICTION); // it may be created before the commit
+        CacheTransaction transaction = transaction();
+        if (transaction == null || transactions.isGuardedPut()) {
+            putGuarded(key, value, transaction);
+        } else if (isTransactionAware.getAsBoolean()) {
+            transaction.putAtCommit(target, key, beginPut(key, value, transaction));
+        } else if (target.put(key, beginPut(key, value, transaction))) {
+            recordStored(key, transaction);
         }
     }
 
-    private static void putOrInvalidate(ConcordCache<Object, Object> opened, Object key, Object stored) {
+    /** The put of an annotation. */
+    void putGuarded(Object key, @Nullable Object value, @Nullable CacheTransaction transaction) {
+        Object stored = beginPut(key, value, transaction);
+        if (transaction == null) {
+            var unused = target.put(key, stored);
+        } else {
+            transaction.put(target, key, stored);
+        }
+    }
+
+    /** Returns the value as it is stored. */
+    private Object beginPut(Object key, @Nullable Object value, @Nullable CacheTransaction transaction) {
+        transactions.coordinator().afterPut(target, Objects.requireNonNull(key, "the key is null"));
         try {
-            opened.put(key, stored);
-        } catch (CacheRejectedException e) {
-            if (!CacheRejectedException.isStoreFull(e)) {
-                throw e;
+            return toStoreValue(value);
+        } catch (IllegalArgumentException e) { // null is not allowed
+            if (transaction == null) {
+                throw target.refused(key, e);
             }
-            var unused = opened.invalidate(key);
+            transaction.reserve(target, key);
+            throw e;
         }
     }
 
-    /** Removes the old value now. The new one is stored as a load is, so of two commits the older cannot win. */
-    private void putAtCommit(
-            ConcordCache<Object, Object> opened, Object key, Object stored, TransactionScope transaction) {
-        transaction.changed(this, key, TransactionScope.Change.EVICTION);
-        boolean writesThrough = writesThrough(opened);
-        if (writesThrough) {
-            opened.put(key, stored); // the writer takes part in the transaction, and must not run again
+    private void recordStored(Object key, @Nullable CacheTransaction transaction) {
+        if (transaction != null && !transaction.isEmpty()) {
+            cache.run(opened -> transaction.recordStored(opened, key));
         }
-        var unused = opened.invalidate(key);
-        BooleanSupplier publish = writesThrough
-                ? () -> false
-                : opened.beginReload(key, Duration.ZERO).prepare(stored);
-        transaction.changed(this, key, new TransactionScope.Change(stored, publish));
-    }
-
-    @SuppressWarnings("unchecked") // a class literal has no type arguments
-    private static boolean writesThrough(ConcordCache<Object, Object> opened) {
-        return opened.getConfiguration(ConcordConfiguration.class).isWriteThrough();
     }
 
     /** Takes effect at once also in a transaction, as Spring specifies. */
     @Override
     public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
-        TransactionScope.Change own = ownChange(key, transaction());
-        if (own == null) {
-            return super.putIfAbsent(key, value);
+        CacheTransaction transaction = transaction();
+        CacheTransaction.Lookup own = ownChange(key, transaction);
+        if (own != null && own.value() != null) {
+            return toValueWrapper(own.value());
         }
-        if (own.value() == null) {
-            put(key, value);
+        if (own != null && transactions.isGuardedPut()) {
+            putGuarded(key, value, transaction);
+            return null;
         }
-        return toValueWrapper(own.value());
+        ValueWrapper present = super.putIfAbsent(key, value);
+        if (present == null) {
+            recordStored(key, transaction);
+        }
+        return present;
     }
 
     @Override
@@ -254,82 +296,58 @@ final class SpringCache extends JCacheCache {
 
     @Override
     public boolean evictIfPresent(Object key) {
-        TransactionScope transaction = transaction();
-        TransactionScope.Change own = ownChange(key, transaction);
-        if (transaction != null) {
-            transaction.changed(this, key, TransactionScope.Change.EVICTION);
-        }
-        return change(key, opened -> opened.remove(key)) || (own != null && own.value() != null);
+        return remove(Objects.requireNonNull(key, "the key is null"));
     }
 
     @Override
     public void clear() {
-        var unused = removeAll(opened -> false);
+        var unused = remove(null);
     }
 
     @Override
     public boolean invalidate() {
-        return removeAll(opened -> opened.iterator().hasNext());
-    }
-
-    private boolean removeAll(Predicate<ConcordCache<Object, Object>> before) {
-        TransactionScope transaction = transaction();
-        if (transaction != null) {
-            transaction.cleared(this);
+        if (transaction() != null) {
+            return remove(null);
         }
-        return change(null, opened -> {
-            boolean answer = before.test(opened);
-            opened.removeAll();
-            return answer;
-        });
+        boolean hadEntries = Objects.equals(
+                target.change(null, access -> access.cache().iterator().hasNext()), true);
+        clear();
+        return hadEntries;
     }
 
-    /**
-     * Repeats a change after its transaction, without the writer.
-     *
-     * @param key null for all entries
-     * @param publish tries to store the key's new value; otherwise the key is removed
-     */
-    void finish(@Nullable Object key, BooleanSupplier publish) {
-        var unused = change(key, opened -> {
-            if (key != null) {
-                return isPublished(publish) || opened.invalidate(key);
-            }
-            if (writesThrough(opened)) {
-                opened.clear();
+    /** @param key null for all entries */
+    boolean remove(@Nullable Object key) {
+        CacheTransaction transaction = transaction();
+        return transaction == null ? target.remove(key) : transaction.evict(target, key, Eviction.ANY_TIME);
+    }
+
+    private final class Target extends CacheTarget {
+        Target(String name) {
+            super(name, new AtomicBoolean());
+        }
+
+        @Override
+        protected @Nullable Boolean open(Predicate<CacheAccess> operation) {
+            return cache.change(opened -> operation.test(CacheAccess.of(opened)));
+        }
+
+        @Override
+        protected void invalidateLater(@Nullable Object key) {
+            DeferredInvalidations deferred = manager.unwrap(DeferredInvalidations.class);
+            if (key == null) {
+                deferred.clear(getName());
             } else {
-                opened.removeAll();
+                deferred.invalidate(getName(), key);
             }
-            return true;
-        });
-    }
-
-    private static boolean isPublished(BooleanSupplier publish) {
-        try {
-            return publish.getAsBoolean();
-        } catch (RuntimeException e) {
-            return false; // the removal succeeds, or reports what is wrong
         }
-    }
 
-    /**
-     * Returns the change's result; false if the cache does not exist and the store is full.
-     *
-     * @param key null for a change of all entries
-     */
-    private boolean change(@Nullable Object key, Predicate<ConcordCache<Object, Object>> change) {
-        try {
-            return Objects.equals(cache.change(change), true);
-        } catch (RuntimeException e) {
-            if (DeferredInvalidations.isTransient(e) || CacheRejectedException.isStoreFull(e)) {
-                DeferredInvalidations deferred = manager.unwrap(DeferredInvalidations.class);
-                if (key == null) {
-                    deferred.clear(getName());
-                } else {
-                    deferred.invalidate(getName(), key);
-                }
+        @Override
+        protected void report(@Nullable Object key, RuntimeException failure) {
+            if (key == null) {
+                transactions.errorHandler().handleCacheClearError(failure, SpringCache.this);
+            } else {
+                transactions.errorHandler().handleCacheEvictError(failure, SpringCache.this, key);
             }
-            throw e;
         }
     }
 }

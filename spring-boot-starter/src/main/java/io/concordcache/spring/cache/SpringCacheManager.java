@@ -51,10 +51,6 @@ final class SpringCacheManager extends JCacheCacheManager {
         this.createsAnyCache = setup != null && setup.createsAnyCache(original);
     }
 
-    TransactionTracker transactions() {
-        return transactions;
-    }
-
     /** Gives the listener each cache, now and later, at least once. */
     void forEachCache(Consumer<SpringCache> listener) {
         listeners.add(listener);
@@ -104,7 +100,7 @@ final class SpringCacheManager extends JCacheCacheManager {
 
     private SpringCache cache(String name) {
         ReopeningCache jcache = new ReopeningCache(manager, name, () -> configuration(name), () -> completeSetup(name));
-        SpringCache made = new SpringCache(jcache, isAllowNullValues(), transactions, pool);
+        SpringCache made = new SpringCache(jcache, isAllowNullValues(), this::isTransactionAware, transactions, pool);
         SpringCache known = caches.putIfAbsent(name, made);
         if (known != null) {
             return known;

@@ -1,37 +1,46 @@
 package io.concordcache.spring.cache;
 
-import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.transactions.CacheTransaction;
+import io.concordcache.transactions.TransactionCoordinator;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.core.Ordered;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Binds a {@link TransactionScope} to each thread-bound transaction; loaded only if {@link TransactionTracker#ARE_PRESENT}. Thread-safe. */
-final class SpringTransactions implements TransactionTracker {
-    private final ConcordCacheManager manager;
-    private final Supplier<CacheErrorHandler> errorHandler;
+/** Binds a {@link CacheTransaction} to each thread-bound transaction. Loaded only with Spring's transaction support. Thread-safe. */
+final class SpringTransactions {
+    private final TransactionCoordinator coordinator;
+    private final TransactionAttributeSource attributes = new AnnotationTransactionAttributeSource(false);
 
-    private SpringTransactions(ConcordCacheManager manager, Supplier<CacheErrorHandler> errorHandler) {
-        this.manager = manager;
-        this.errorHandler = errorHandler;
+    SpringTransactions(TransactionCoordinator coordinator) {
+        this.coordinator = coordinator;
     }
 
-    static TransactionTracker create(ConcordCacheManager manager, Supplier<CacheErrorHandler> errorHandler) {
-        return new SpringTransactions(manager, errorHandler);
+    boolean beginsTransaction(Method method, Class<?> targetClass) {
+        TransactionDefinition definition = attributes.getTransactionAttribute(method, targetClass);
+        return definition != null
+                && !definition.isReadOnly()
+                && Set.of(
+                                TransactionDefinition.PROPAGATION_REQUIRED,
+                                TransactionDefinition.PROPAGATION_REQUIRES_NEW,
+                                TransactionDefinition.PROPAGATION_NESTED)
+                        .contains(definition.getPropagationBehavior());
     }
 
-    /**
-     * If the bean is a transaction manager, registers an action that runs at the start of each transaction, before any
-     * query.
-     */
-    static void onBegin(Object bean, Runnable action) {
+    /** If the bean is a transaction manager, joins each of its transactions before any query. */
+    void observe(Object bean) {
         if (bean instanceof AbstractPlatformTransactionManager transactions) {
             // The application may have set an immutable collection.
             List<TransactionExecutionListener> listeners =
@@ -40,7 +49,7 @@ final class SpringTransactions implements TransactionTracker {
                 @Override
                 public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
                     if (failure == null) {
-                        action.run();
+                        var unused = completion(transaction.isNewTransaction());
                     }
                 }
             });
@@ -48,32 +57,30 @@ final class SpringTransactions implements TransactionTracker {
         }
     }
 
-    @Override
-    public void begun() {
-        Completion completion = completion();
-        if (completion != null) {
-            completion.isOwnedBySpring = true;
-        }
-    }
-
-    @Override
-    public @Nullable TransactionScope current() {
-        Completion completion = completion();
+    @Nullable
+    CacheTransaction current() {
+        Completion completion = completion(false);
         return completion == null || completion.scope.hasEnded() ? null : completion.scope;
     }
 
-    private @Nullable Completion completion() {
+    private @Nullable Completion completion(boolean isOwnedBySpring) {
         if (!TransactionSynchronizationManager.isSynchronizationActive()
                 || !TransactionSynchronizationManager.isActualTransactionActive()) {
             return null;
         }
         if (TransactionSynchronizationManager.getResource(this) instanceof Completion bound) {
             if (bound.isOwnedBySpring || !bound.scope.hasEnded()) {
+                bound.isOwnedBySpring |= isOwnedBySpring;
                 return bound;
             }
             bound.unbind(); // of an earlier transaction, which ended on another thread
         }
-        Completion completion = new Completion(new TransactionScope(manager.mark(), errorHandler));
+        // A transaction that Spring has only joined may have written, whatever this part of it declares.
+        Completion completion = new Completion(
+                isOwnedBySpring && TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+                        ? CacheTransaction.Mode.READ_ONLY
+                        : CacheTransaction.Mode.READ_WRITE);
+        completion.isOwnedBySpring = isOwnedBySpring;
         TransactionSynchronizationManager.registerSynchronization(completion);
         completion.resume();
         return completion;
@@ -81,14 +88,18 @@ final class SpringTransactions implements TransactionTracker {
 
     /** Runs first, so that the application's callbacks find the caches updated. */
     private final class Completion implements TransactionSynchronization {
-        private final TransactionScope scope;
+        private final CacheTransaction scope;
+        private final CacheTransaction.Mode mode;
+        private final @Nullable String name = TransactionSynchronizationManager.getCurrentTransactionName();
+        private final Map<Object, Long> savepoints = new HashMap<>();
         private @Nullable RuntimeException failure;
 
         /** If Spring has only joined a JTA transaction, its {@code afterCommit} comes before the commit. */
         private boolean isOwnedBySpring;
 
-        Completion(TransactionScope scope) {
-            this.scope = scope;
+        Completion(CacheTransaction.Mode mode) {
+            this.mode = mode;
+            this.scope = coordinator.begin(mode);
         }
 
         @Override
@@ -108,7 +119,19 @@ final class SpringTransactions implements TransactionTracker {
 
         @Override
         public void savepointRollback(Object savepoint) {
-            scope.partlyRolledBack();
+            scope.rollBackTo(savepoints.getOrDefault(savepoint, 0L));
+        }
+
+        @Override
+        public void savepoint(Object savepoint) {
+            savepoints.put(savepoint, scope.sequence());
+        }
+
+        @Override
+        public void beforeCommit(boolean isReadOnly) {
+            if (!isReadOnly) {
+                coordinator.beforeCommit(scope, name);
+            }
         }
 
         /** A callback that throws skips those behind it, so the last one does. */
@@ -116,7 +139,7 @@ final class SpringTransactions implements TransactionTracker {
         public void beforeCompletion() {
             if (!isOwnedBySpring) {
                 unbind();
-            } else if (scope.hasChanges()) {
+            } else if (!scope.isEmpty()) {
                 TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                     @Override
                     public void afterCommit() {
@@ -139,6 +162,9 @@ final class SpringTransactions implements TransactionTracker {
         @Override
         public void afterCompletion(int status) {
             unbind();
+            if (status != STATUS_COMMITTED && isOwnedBySpring && mode == CacheTransaction.Mode.READ_WRITE) {
+                coordinator.afterRollback(name);
+            }
             var unused = scope.complete(status == STATUS_COMMITTED); // the scope has logged it
         }
 

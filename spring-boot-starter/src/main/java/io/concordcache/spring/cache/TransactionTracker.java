@@ -1,26 +1,82 @@
 package io.concordcache.spring.cache;
 
-import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.raft.config.ConfigurationException;
+import io.concordcache.transactions.CacheTransaction;
+import io.concordcache.transactions.TransactionCoordinator;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.cache.interceptor.AbstractCacheInvoker;
 import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
-/** The transaction of the calling thread, as the caches of one manager see it. */
-interface TransactionTracker {
-    /** Whether Spring's transaction support is on the class path. */
-    boolean ARE_PRESENT = ClassUtils.isPresent(
-            "org.springframework.transaction.TransactionExecutionListener", TransactionTracker.class.getClassLoader());
+/** The transactions of one application, as its caches see them. Works without Spring's transaction support too. Thread-safe. */
+final class TransactionTracker {
+    private static final String DIRECT_PUTS = "concord.annotations.direct-puts";
 
-    /** Returns the application's transactions. The error handler receives failures after a commit. */
-    static TransactionTracker of(ConcordCacheManager manager, Supplier<CacheErrorHandler> errorHandler) {
-        return ARE_PRESENT ? SpringTransactions.create(manager, errorHandler) : () -> null;
+    /** Deep enough for a few cache decorators. */
+    private static final int CALLER_FRAMES = 12;
+
+    private final TransactionCoordinator coordinator = new TransactionCoordinator(Duration.ZERO);
+    private final @Nullable SpringTransactions spring = ClassUtils.isPresent(
+                    "org.springframework.transaction.TransactionExecutionListener",
+                    TransactionTracker.class.getClassLoader())
+            ? new SpringTransactions(coordinator)
+            : null;
+    private final Supplier<CacheErrorHandler> errorHandler;
+    private final boolean guardsDirectPuts;
+
+    /**
+     * @param errorHandler receives failures after a commit
+     * @throws ConfigurationException if a property has an unknown value
+     */
+    TransactionTracker(Environment environment, Supplier<CacheErrorHandler> errorHandler) {
+        this.errorHandler = errorHandler;
+        String choice = environment.getProperty(DIRECT_PUTS, "spring");
+        guardsDirectPuts = switch (choice.strip().toLowerCase(Locale.ROOT)) {
+            case "spring" -> false;
+            case "guarded" -> true;
+            default ->
+                throw new ConfigurationException(
+                        DIRECT_PUTS + " = '" + choice + "' is not valid; use spring or guarded");
+        };
     }
 
-    /** Null outside of a transaction, and after its commit or rollback. Does not block. */
-    @Nullable
-    TransactionScope current();
+    TransactionCoordinator coordinator() {
+        return coordinator;
+    }
 
-    /** Spring has just begun a transaction on the calling thread. */
-    default void begun() {}
+    CacheErrorHandler errorHandler() {
+        return errorHandler.get();
+    }
+
+    /** Null outside of a transaction, and after its commit or rollback. */
+    @Nullable
+    CacheTransaction current() {
+        return spring == null ? null : spring.current();
+    }
+
+    /** Follows the transactions of the bean, if it is a transaction manager. */
+    void observe(Object bean) {
+        if (spring != null) {
+            spring.observe(bean);
+        }
+    }
+
+    /** Returns whether a call of the method outside a transaction begins one that may write. */
+    boolean beginsTransaction(Method method, Class<?> targetClass) {
+        return spring != null && spring.beginsTransaction(method, targetClass);
+    }
+
+    /** Returns whether the caller's put follows the rule of annotations: by the setting, or because it is that of an interceptor that Concord could not replace. */
+    boolean isGuardedPut() {
+        return guardsDirectPuts
+                || StackWalker.getInstance()
+                        .walk(frames -> frames.limit(CALLER_FRAMES)
+                                .anyMatch(frame -> frame.getMethodName().equals("doPut")
+                                        && frame.getClassName().equals(AbstractCacheInvoker.class.getName())));
+    }
 }

@@ -84,7 +84,8 @@ class JoinedTransactionTest {
             for (int status : List.of(
                     TransactionSynchronization.STATUS_ROLLED_BACK, TransactionSynchronization.STATUS_COMMITTED)) {
                 String key = newKey();
-                new TransactionTemplate(transactions).executeWithoutResult(joined -> cache.put(key, "new"));
+                new TransactionTemplate(transactions)
+                        .executeWithoutResult(joined -> application.put(Style.VALUE, key, "new"));
                 assertThat(cache.get(key)).isNull();
 
                 transactions.endOnAnotherThread(status);

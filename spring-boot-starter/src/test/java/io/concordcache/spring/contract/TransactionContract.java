@@ -15,7 +15,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Caches inside transactions. Concord behaves the same with and without {@code setTransactionAware}. Caffeine ignores transactions
+ * Caches inside transactions. Concord's annotations behave the same with and without {@code setTransactionAware}. Caffeine ignores transactions
  * without it, and with it defers puts and evictions to the commit.
  */
 interface TransactionContract extends Contract {
@@ -132,17 +132,16 @@ interface TransactionContract extends Contract {
         });
     }
 
-    /** The clear is repeated after the commit, and the put is then stored like a load that raced it. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    default void differenceAPutAfterAClearInTheSameTransactionLeavesNoValue(boolean isAware) {
+    default void aPutAfterAClearInTheSameTransactionIsStored(boolean isAware) {
         Entry entry = new Entry(subject(), isAware);
         entry.put("old");
         entry.commit(() -> {
             entry.cache.clear();
             entry.put("new");
         });
-        assertThat(entry.value()).isEqualTo(subject().differs(null, "new"));
+        assertThat(entry.value()).isEqualTo("new");
     }
 
     @ParameterizedTest

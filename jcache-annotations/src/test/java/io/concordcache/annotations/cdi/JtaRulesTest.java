@@ -1,0 +1,71 @@
+package io.concordcache.annotations.cdi;
+
+import com.arjuna.ats.jta.cdi.TransactionExtension;
+import io.concordcache.transactions.AnnotatedMethods;
+import io.concordcache.transactions.StoreRole;
+import io.concordcache.transactions.TransactionRulesContract;
+import jakarta.enterprise.inject.se.SeContainer;
+import org.jboss.weld.environment.se.Weld;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+
+/** The transaction rules in Weld, with Narayana's {@code @Transactional} interceptors. */
+class JtaRulesTest {
+    abstract static class Rules extends TransactionRulesContract {
+        Rules(StoreRole role) {
+            super(role);
+        }
+
+        @Override
+        protected AnnotatedMethods startApplication() {
+            StaleResultsTest.keepTransactionLogInMemory();
+            Managers.use(manager);
+            SeContainer container = new Weld(newKey())
+                    .disableDiscovery()
+                    .addBeanClasses(JtaMethods.class, Managers.class, Managers.CreatingAll.class)
+                    .addExtensions(new CacheAnnotationsExtension(), new TransactionExtension())
+                    .initialize();
+            opened.push(container);
+            return container.select(JtaMethods.class).get();
+        }
+    }
+
+    @Nested
+    class OnASingleNode extends Rules {
+        OnASingleNode() {
+            super(StoreRole.SINGLE_NODE);
+        }
+    }
+
+    @Nested
+    @Tag("slow")
+    class OnAMember extends Rules {
+        OnAMember() {
+            super(StoreRole.MEMBER);
+        }
+    }
+
+    @Nested
+    @Tag("slow")
+    class OnAClient extends Rules {
+        OnAClient() {
+            super(StoreRole.CLIENT);
+        }
+    }
+
+    @Nested
+    @Tag("slow")
+    class OnShards extends Rules {
+        OnShards() {
+            super(StoreRole.PARTITIONED);
+        }
+    }
+
+    @Nested
+    @Tag("slow")
+    class WithoutSoftLocks extends Rules {
+        WithoutSoftLocks() {
+            super(StoreRole.LEVEL_2);
+        }
+    }
+}

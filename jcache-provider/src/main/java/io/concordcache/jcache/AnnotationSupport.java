@@ -1,0 +1,120 @@
+package io.concordcache.jcache;
+
+import io.concordcache.jcache.operation.CacheUpdate;
+import io.concordcache.jcache.operation.EntryCodec;
+import io.concordcache.jcache.operation.Refresher;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Entry;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.cache.CacheException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Internal to Concord: what annotated methods need from a cache beyond its API. Thread-safe; methods that use the store block, fail, count and
+ * notify listeners like those of the cache.
+ */
+public final class AnnotationSupport {
+    private final ConcordCache<Object, Object> cache;
+    private final CacheComponents<Object, Object> open;
+
+    @SuppressWarnings("unchecked") // the cache checks its keys and values
+    public AnnotationSupport(ConcordCache<?, ?> cache) {
+        this.cache = cache.unwrap(ConcordCache.class);
+        this.open = this.cache.open();
+    }
+
+    public EntryCodec<Object, Object> codec() {
+        return open.binding;
+    }
+
+    /** Returns the load timestamp of a source that is as old as the mark, or current if that is null, and at least as old as the age. */
+    public long stampAt(@Nullable LoadMark mark, Duration age) {
+        return open.client.backdated(mark == null ? open.client.loadStamp() : cache.stampAt(mark), age);
+    }
+
+    public Load<Object> beginLoadAt(Object key, long stamp) {
+        return cache.beginLoadAt(key, stamp);
+    }
+
+    /** Like {@link Load#prepare}, but the action does not call the cache writer. */
+    public BooleanSupplier prepareWithoutWriter(Object key, Object value, long stamp) {
+        Bytes keyBytes = open.binding.key(key);
+        Bytes valueBytes = open.binding.value(value);
+        return () -> cache.storeLoaded(key, () -> open.loads.store(keyBytes, valueBytes, stamp));
+    }
+
+    /** Like {@link ConcordCache#get(Object, Function)}, but never runs this loader in the background. */
+    public @Nullable Object getOrLoad(Object key, Supplier<@Nullable Object> loader) {
+        return cache.<@Nullable Object>traced(
+                "get", () -> cache.getOrLoad(key, open.refreshByLoader, missed -> loader.get()));
+    }
+
+    /** Returns whether the cache has refresh-ahead, but no loader for it. */
+    public boolean needsRefreshes() {
+        return open.refresher != null && open.refreshByLoader == null;
+    }
+
+    /** See {@link Refresher#claim}. */
+    public Refresher<Object, Object>.@Nullable Claim claimRefresh(Object key) {
+        try {
+            Entry entry = needsRefreshes() ? open.reads.peek(key) : null;
+            return entry == null || open.refresher == null || !open.refresher.isDue(entry.version())
+                    ? null
+                    : open.refresher.claim(open.binding.key(key), entry.version());
+        } catch (CacheException | IllegalStateException e) {
+            return null; // the hit is valid without a refresh
+        }
+    }
+
+    public boolean hasDeferredInvalidations() {
+        return cache.getCacheManager().unwrap(DeferredInvalidations.class).hasPending();
+    }
+
+    public boolean writesThrough() {
+        return open.writes.writesThrough();
+    }
+
+    public void callWriter(Object key, Object value) {
+        open.writes.writeThrough(key, value);
+    }
+
+    /** Counts a hit on a value that only its transaction has. */
+    public void recordHit() {
+        open.statistics.read(1, 0, open.statistics.start());
+    }
+
+    public CacheUpdate beginUpdate(long began) {
+        open.checkOpen();
+        return open.updates.begin(began);
+    }
+
+    /** See {@link CacheUpdate#remove}. */
+    public int remove(CacheUpdate update, @Nullable Object key) {
+        if (key == null) {
+            cache.checkOpen();
+        } else {
+            cache.checkOpen(key);
+        }
+        long started = open.statistics.start();
+        int removed = cache.traced(
+                key == null ? "removeAll" : "remove",
+                () -> open.events.awaitingListeners(
+                        key, () -> update.remove(key == null ? null : open.binding.key(key))));
+        open.statistics.removed(removed, started);
+        return removed;
+    }
+
+    /** See {@link CacheUpdate#end}. */
+    public void end(
+            CacheUpdate update, Map<Bytes, CacheUpdate.Fill> fills, Consumer<CacheRejectedException> onRejection) {
+        long started = open.statistics.start();
+        int stored = cache.traced(
+                fills.isEmpty() ? "remove" : "put",
+                () -> open.events.awaitingListeners(null, () -> update.end(fills, onRejection)));
+        open.statistics.put(stored, started);
+    }
+}

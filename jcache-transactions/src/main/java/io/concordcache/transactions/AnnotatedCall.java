@@ -1,0 +1,130 @@
+package io.concordcache.transactions;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call of an annotated method, in which transactions may begin and commit. Their commits precede the call's puts and evictions, so it locks
+ * those keys before the first commit, and holds them until it completes. Confined to the calling thread.
+ */
+public final class AnnotatedCall {
+    /** What the adapter knows about the method. */
+    public interface Description {
+        /** Reports the keys that the call will change after the method, as far as they are known; null for all entries. */
+        void predictChanges(BiConsumer<CacheTarget, @Nullable Object> changes);
+
+        /** Returns whether a transaction of this name is that of the method itself. */
+        default boolean owns(@Nullable String transactionName) {
+            return false;
+        }
+    }
+
+    private final TransactionCoordinator coordinator;
+    private final Description description;
+    private final List<TargetKey> earlyEvictions = new ArrayList<>();
+    private @Nullable CacheTransaction enclosing;
+    private @Nullable CacheTransaction upcoming;
+    private @Nullable CacheTransaction own;
+    private @Nullable ReadMark began;
+    private boolean isRolledBack;
+
+    /** @param enclosing the transaction in which the method is called, or null */
+    public AnnotatedCall(
+            TransactionCoordinator coordinator, @Nullable CacheTransaction enclosing, Description description) {
+        this.coordinator = coordinator;
+        this.enclosing = enclosing;
+        this.description = description;
+    }
+
+    /** Returns the transaction that the call's changes belong to; null if they are immediate. */
+    public @Nullable CacheTransaction transaction() {
+        return enclosing != null ? enclosing : own;
+    }
+
+    /** Returns the transaction that the method is about to begin, for the changes that precede it. */
+    public CacheTransaction upcomingTransaction() {
+        if (upcoming == null) {
+            upcoming = coordinator.create(CacheTransaction.Mode.READ_WRITE);
+        }
+        return upcoming;
+    }
+
+    /** Records an immediate eviction before the method. The method's transactions repeat it: all of them for a key, the first for a clear. */
+    public void recordEarlyEviction(CacheTarget target, @Nullable Object key) {
+        earlyEvictions.add(new TargetKey(target, key));
+    }
+
+    /** Call just before the method, and {@link #exit} just after it. */
+    public void enter() {
+        began = coordinator.mark();
+        coordinator.push(this);
+    }
+
+    public void exit() {
+        coordinator.pop();
+    }
+
+    /** Returns whether the method has returned from its own transaction after a rollback, so that its result must not be cached. */
+    public boolean isRolledBack() {
+        return isRolledBack;
+    }
+
+    /** See {@link CacheTransaction#complete}. */
+    public @Nullable RuntimeException complete() {
+        RuntimeException early = upcoming == null ? null : upcoming.complete(false);
+        RuntimeException late = own == null ? null : own.complete(!isRolledBack);
+        return early == null ? late : early;
+    }
+
+    @Nullable
+    CacheTransaction takeUpcoming() {
+        CacheTransaction taken = upcoming;
+        upcoming = null;
+        return taken;
+    }
+
+    void afterBegin(CacheTransaction inner) {
+        earlyEvictions.forEach(eviction -> inner.reserve(eviction.target(), eviction.key()));
+        earlyEvictions.removeIf(eviction -> eviction.key() == null);
+    }
+
+    /** A repeated eviction must not undo the method's own puts. */
+    void afterPut(CacheTarget target, Object key) {
+        earlyEvictions.removeIf(eviction -> eviction.target().name().equals(target.name())
+                && (eviction.key() == null || eviction.key().equals(key)));
+    }
+
+    void beforeCommit(CacheTransaction inner, @Nullable String name) {
+        if (description.owns(name)) {
+            enclosing = null; // it is suspended, and its outcome does not matter
+            isRolledBack = false;
+        }
+        CacheTransaction holder = enclosing == null ? ownTransaction() : enclosing;
+        List<TargetKey> reserved = new ArrayList<>();
+        description.predictChanges((target, key) -> {
+            holder.reserve(target, key);
+            reserved.add(new TargetKey(target, key));
+        });
+        holder.renew();
+        reserved.forEach(each -> inner.discardLoads(each.target(), each.key()));
+    }
+
+    void afterRollback(@Nullable String name) {
+        if (description.owns(name)) {
+            enclosing = null;
+            isRolledBack = true;
+            var unused = ownTransaction();
+        }
+    }
+
+    private CacheTransaction ownTransaction() {
+        if (own == null) {
+            own = new CacheTransaction(Objects.requireNonNull(began), Duration.ZERO, CacheTransaction.Mode.COMMITTED);
+        }
+        return own;
+    }
+}

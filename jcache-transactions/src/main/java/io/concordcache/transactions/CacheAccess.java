@@ -1,0 +1,117 @@
+package io.concordcache.transactions;
+
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import javax.cache.Cache;
+import org.jspecify.annotations.Nullable;
+
+/** The cache operations beyond JSR-107 that annotated methods need. With other providers than Concord, nothing is guarded or locked. Thread-safe. */
+public interface CacheAccess {
+    /** A wrapper around a Concord cache is treated as another provider, since it may change keys. */
+    static CacheAccess of(Cache<?, ?> cache) {
+        @SuppressWarnings("unchecked") // the cache checks its keys and values
+        Cache<Object, Object> untyped = (Cache<Object, Object>) cache;
+        CacheAccess concord = CacheFailures.HAS_CONCORD ? ConcordAccess.of(untyped) : null;
+        return concord == null ? new StandardAccess(untyped) : concord;
+    }
+
+    /**
+     * A load in progress.
+     *
+     * @param prepare takes the value and returns the action that stores it; the action returns false if it skipped a possibly stale value
+     * @param isCurrent whether the key is absent and has not been written since the load began
+     */
+    record Load(Function<Object, BooleanSupplier> prepare, BooleanSupplier isCurrent) {}
+
+    /**
+     * The right to refresh an entry.
+     *
+     * @param end gives it up; receives the failure of the method, or null
+     */
+    record Refresh(Load load, Consumer<@Nullable Throwable> end) {}
+
+    /** A value as it was at one time. */
+    interface Snapshot {
+        /** Returns the value for a hit; null if it cannot be restored. */
+        @Nullable
+        Object restore();
+
+        /** Returns whether the original object is still in this state. */
+        boolean isUnchanged();
+
+        int bytes();
+    }
+
+    /** One transaction's removals from the cache. Calls no writer. Not thread-safe. */
+    interface Update {
+        /** Removes a key, or all if it is null, until {@link #end}. Returns whether there was an entry. */
+        boolean remove(@Nullable Object key);
+
+        /** Leaves the entry with this {@link CacheAccess#id} in place, unless it is removed again. */
+        void keep(Object id);
+
+        /** Adds a value to {@link #end}, which stores it unless somebody else has changed the key after the timestamp. */
+        void fill(Object id, Object value, long stamp);
+
+        /** Returns a test that nobody else has changed an absent key after the timestamp. */
+        BooleanSupplier watch(Object id, long stamp);
+
+        /** Extends the lock if it would expire soon. */
+        void renew();
+
+        /** Removes the keys again, or stores their values. */
+        void end(Consumer<RuntimeException> onRejectedValue);
+    }
+
+    Cache<Object, Object> cache();
+
+    /** Returns an object that is equal for all keys of one entry. Throws if the cache cannot store the key. */
+    Object id(Object key);
+
+    /** Throws if the cache cannot store the value. */
+    Snapshot snapshot(Object value);
+
+    /** Returns the load timestamp of a source that is as old as the mark, or current if that is null, and at least as old as the age. */
+    long stamp(@Nullable ReadMark mark, Duration age);
+
+    /** Begins a load after a miss. Storing its value calls the writer, as a put does. */
+    Load beginLoad(Object key, long stamp);
+
+    /** Begins a load that calls no writer, as read-through does. */
+    Load beginReadThrough(Object key, long stamp);
+
+    /** Begins a load that replaces the present entry. */
+    Load beginReload(Object key);
+
+    /** Returns whether the cache has refresh-ahead, but no loader for it. Does not block. */
+    boolean needsRefreshes();
+
+    /** Returns null unless the caller is to refresh the entry that it has hit. The timestamp is that of its source. */
+    @Nullable
+    Refresh claimRefresh(Object key, LongSupplier stamp);
+
+    Update beginUpdate(long stamp);
+
+    /** Removes a key, or all if it is null, without calling a writer; does nothing if that is impossible. */
+    void invalidate(@Nullable Object key);
+
+    /** Retries {@link #invalidate} until the store is available. */
+    void invalidateLater(@Nullable Object key);
+
+    boolean writesThrough();
+
+    /** Passes a value to the writer, if possible without storing it. */
+    void callWriter(Object key, Object value);
+
+    /** Counts a hit on a value that only its transaction has. */
+    void recordHit();
+
+    void declareValueType(Type type);
+
+    /** Returns whether Concord's store is available; false for other providers. */
+    boolean isAvailable();
+}

@@ -1,0 +1,249 @@
+package io.concordcache.transactions;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** One transaction's removals from one open cache, and the values that wait for its commit. Keys are {@link CacheAccess#id}s. Not thread-safe. */
+final class CacheChanges {
+    private static final System.Logger LOG = System.getLogger(CacheTransaction.class.getName());
+
+    /** Further loads are not cached, so that a batch job cannot fill the heap. */
+    private static final long MAX_LOADED_BYTES = 32 << 20;
+
+    private static final int LOAD_OVERHEAD_BYTES = 400;
+
+    /** Stands for all keys. */
+    private static final Object ALL = new Object();
+
+    private record Removal(@Nullable Object key, Eviction kind, long sequence) {}
+
+    private sealed interface Value {}
+
+    /** An annotation's put, which is stored unless somebody else has changed the key after the timestamp. */
+    private record GuardedPut(Object value, long stamp) implements Value {}
+
+    /** A direct put that is stored at the commit in any case. */
+    private record DeferredPut(Object key, Object value, long sequence) implements Value {}
+
+    /** A direct put that is in the cache. */
+    private record StoredPut() implements Value {}
+
+    private record Loaded(
+            Object value, CacheAccess.Snapshot snapshot, long stamp, BooleanSupplier isCurrent, BooleanSupplier store)
+            implements Value {}
+
+    private final CacheTarget target;
+    private final CacheAccess access;
+    private final CacheAccess.Update update;
+    private final Map<Object, Removal> removals = new LinkedHashMap<>();
+    private final Map<Object, Value> values = new LinkedHashMap<>();
+    private long loadedBytes;
+
+    CacheChanges(CacheTarget target, CacheAccess access, long began) {
+        this.target = target;
+        this.access = access;
+        this.update = access.beginUpdate(began);
+    }
+
+    CacheTarget target() {
+        return target;
+    }
+
+    private @Nullable Removal removalOf(Object id) {
+        return removals.getOrDefault(id, removals.get(ALL));
+    }
+
+    /** See {@link CacheTransaction#lookUp}. */
+    CacheTransaction.@Nullable Lookup lookUp(Object key) {
+        Object id = access.id(key);
+        Value own = values.get(id);
+        Object found = null;
+        if (own instanceof GuardedPut put) {
+            found = put.value;
+        } else if (own instanceof DeferredPut put) {
+            found = put.value;
+        } else if (own instanceof Loaded loaded) {
+            found = loaded.isCurrent.getAsBoolean() ? loaded.snapshot.restore() : null;
+            if (found == null) {
+                values.remove(id);
+            }
+        }
+        if (found != null) {
+            access.recordHit();
+        }
+        return found == null && (own instanceof StoredPut || removalOf(id) == null)
+                ? null
+                : new CacheTransaction.Lookup(found);
+    }
+
+    /** Returns whether the transaction could see an entry. */
+    boolean evict(@Nullable Object key, Eviction kind, long sequence) {
+        boolean wasWritten =
+                kind != Eviction.RESERVATION && access.writesThrough() && CacheTarget.removeWithWriter(access, key);
+        return remove(key, kind, sequence) || wasWritten;
+    }
+
+    private boolean remove(@Nullable Object key, Eviction kind, long sequence) {
+        Object id = key == null ? ALL : access.id(key);
+        Removal before = removals.get(id);
+        boolean hadValue = key == null ? !values.isEmpty() : values.remove(id) != null;
+        if (key == null) {
+            values.clear();
+            removals.clear();
+        }
+        boolean isReserved = before != null && before.kind == Eviction.RESERVATION && !hadValue;
+        removals.put(id, new Removal(key, Eviction.ANY_TIME, sequence)); // in case the store fails
+        boolean existed = !isReserved && update.remove(key);
+        removals.put(id, new Removal(key, kind, sequence));
+        return existed || hadValue;
+    }
+
+    void put(Object key, Object value, long stamp, long sequence) {
+        Object id = access.id(key);
+        if (removalOf(id) == null || values.get(id) instanceof StoredPut) {
+            var unused = remove(key, Eviction.ANY_TIME, sequence);
+        } else {
+            values.remove(id);
+            removals.put(id, new Removal(key, Eviction.ANY_TIME, sequence));
+            update.renew();
+        }
+        if (access.writesThrough()) {
+            access.callWriter(key, value); // it takes part in the transaction, and may store something else
+        } else {
+            var unused = access.snapshot(value); // fails at the call if it cannot be stored
+            values.put(id, new GuardedPut(value, stamp));
+        }
+    }
+
+    void putAtCommit(Object key, Object value, long sequence) {
+        values.put(access.id(key), new DeferredPut(key, value, sequence));
+    }
+
+    void recordStored(Object key) {
+        Object id = access.id(key);
+        if (removalOf(id) == null) {
+            values.remove(id);
+        } else {
+            values.put(id, new StoredPut());
+            update.keep(id);
+        }
+    }
+
+    /** Keeps a loaded value until the commit, unless it may predate the transaction's own writes. Returns whether it did. */
+    boolean retain(GuardedLoad.Start load, Object value, BooleanSupplier store) {
+        Removal removal = removalOf(load.id());
+        Value own = values.get(load.id());
+        boolean mayBeStale = removal != null
+                && (removal.sequence > load.sequence()
+                        || (removal.key != null && removal.kind != Eviction.AFTER_WRITES));
+        if (mayBeStale || (own != null && !(own instanceof Loaded)) || loadedBytes > MAX_LOADED_BYTES) {
+            return false;
+        }
+        CacheAccess.Snapshot snapshot = access.snapshot(value);
+        loadedBytes += snapshot.bytes() + LOAD_OVERHEAD_BYTES;
+        values.put(
+                load.id(),
+                new Loaded(value, snapshot, load.sourceStamp(), update.watch(load.id(), load.stamp()), store));
+        update.renew();
+        return true;
+    }
+
+    /** Forgets the loads of a key, or of all, that the store would refuse. */
+    void discardLoads(@Nullable Object key) {
+        if (key == null) {
+            values.values().removeIf(Loaded.class::isInstance);
+        } else {
+            values.computeIfPresent(access.id(key), (id, own) -> own instanceof Loaded ? null : own);
+        }
+    }
+
+    /**
+     * Forgets the values that a rollback to a savepoint may have made wrong; earlier objects may have been changed since. Returns the keys of the
+     * dropped direct puts, each of which may have replaced an earlier one.
+     */
+    List<Object> rollBackTo(long sequence) {
+        List<Object> dropped = new ArrayList<>();
+        values.values()
+                .removeIf(own -> own instanceof DeferredPut put
+                        ? put.sequence > sequence && dropped.add(put.key)
+                        : !(own instanceof StoredPut));
+        return dropped;
+    }
+
+    void renew() {
+        update.renew();
+    }
+
+    /** Returns the removed keys; null stands for all. */
+    List<@Nullable Object> removedKeys() {
+        List<@Nullable Object> keys = new ArrayList<>();
+        (removals.containsKey(ALL) ? List.of(removals.get(ALL)) : removals.values())
+                .forEach(removal -> keys.add(removal.key));
+        return keys;
+    }
+
+    /** Releases the removed keys, after a commit with their new values. */
+    void release(boolean isCommitted) {
+        if (removals.isEmpty()) {
+            return;
+        }
+        if (isCommitted) {
+            values.forEach((id, own) -> optionally(() -> fill(id, own)));
+        }
+        update.end(this::warnOfRejection);
+    }
+
+    /** A load that follows the eviction of its key stays private: the flush may still have changed its row. */
+    private void fill(Object id, Value own) {
+        if (own instanceof GuardedPut put) {
+            update.fill(id, put.value, put.stamp);
+        } else if (own instanceof Loaded loaded
+                && removals.containsKey(ALL)
+                && !removals.containsKey(id)
+                && !access.writesThrough()
+                && loaded.snapshot.isUnchanged()) {
+            update.fill(id, loaded.value, loaded.stamp);
+        }
+    }
+
+    /** Stores the values that need no lock, after a commit. A loaded object that the caller or the flush has changed may differ from the database. */
+    void publish(BiConsumer<Object, RuntimeException> onFailure) {
+        values.forEach((id, own) -> {
+            if (own instanceof DeferredPut put) {
+                try {
+                    var unused = target.put(put.key, put.value);
+                } catch (RuntimeException e) {
+                    onFailure.accept(put.key, e);
+                }
+            } else if (own instanceof Loaded loaded && removalOf(id) == null) {
+                optionally(() -> {
+                    var unused = loaded.snapshot.isUnchanged() && loaded.store.getAsBoolean();
+                });
+            }
+        });
+    }
+
+    private void optionally(Runnable caching) {
+        try {
+            caching.run();
+        } catch (RuntimeException e) {
+            warnOfRejection(e);
+        }
+    }
+
+    private void warnOfRejection(RuntimeException failure) {
+        if (!CacheFailures.isOutage(failure)
+                && !CacheFailures.isStoreFull(failure)
+                && !target.isUncacheable(null, failure)) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "A value of a committed transaction was not cached in '" + target.name() + "': "
+                            + failure.getMessage());
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package io.concordcache.transactions;
+
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import javax.cache.Cache;
+import javax.cache.CacheException;
+import javax.cache.event.CacheEntryListenerException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cache that may have to be opened, and its immediate changes. A change that fails leaves no old value, or defers its removal until the
+ * store is available. A null key stands for all entries. Thread-safe; methods block.
+ */
+public abstract class CacheTarget {
+    private static final System.Logger LOG = System.getLogger(CacheTarget.class.getName());
+
+    /** Returns the target for an open cache. */
+    public static CacheTarget of(Cache<?, ?> cache) {
+        return of(cache.getName(), () -> cache, new AtomicBoolean());
+    }
+
+    /**
+     * Returns the target for a cache that is resolved at each use.
+     *
+     * @param resolver returns null if the store is too full to create the cache
+     */
+    public static CacheTarget of(String name, Supplier<@Nullable Cache<?, ?>> resolver, AtomicBoolean hasWarned) {
+        return new CacheTarget(name, hasWarned) {
+            @Override
+            protected @Nullable Boolean open(Predicate<CacheAccess> operation) {
+                Cache<?, ?> cache = resolver.get();
+                return cache == null ? null : operation.test(CacheAccess.of(cache));
+            }
+
+            @Override
+            protected void invalidateLater(@Nullable Object key) {
+                Cache<?, ?> cache = resolver.get();
+                if (cache != null) {
+                    CacheAccess.of(cache).invalidateLater(key);
+                }
+            }
+        };
+    }
+
+    private final String name;
+    private final AtomicBoolean hasWarned;
+
+    /** @param hasWarned whether an uncacheable key or value was reported */
+    protected CacheTarget(String name, AtomicBoolean hasWarned) {
+        this.name = name;
+        this.hasWarned = hasWarned;
+    }
+
+    public final String name() {
+        return name;
+    }
+
+    /** Applies an operation to the open cache. Returns null if there is none, because the store is too full to create it. */
+    protected abstract @Nullable Boolean open(Predicate<CacheAccess> operation);
+
+    protected abstract void invalidateLater(@Nullable Object key);
+
+    /** Receives a failure at the end of a transaction, and throws it unless the application tolerates it. */
+    protected void report(@Nullable Object key, RuntimeException failure) {
+        throw failure;
+    }
+
+    /** Like {@link #open}, for a change of a key. */
+    public final @Nullable Boolean change(@Nullable Object key, Predicate<CacheAccess> change) {
+        try {
+            return open(change);
+        } catch (RuntimeException e) {
+            if (CacheFailures.isOutage(e) || CacheFailures.isStoreFull(e)) {
+                invalidateLater(key);
+            }
+            throw e;
+        }
+    }
+
+    /** Returns false if the store is full. */
+    public final boolean put(Object key, Object value) {
+        return replace(key, access -> {
+            try {
+                access.cache().put(key, value);
+                return true;
+            } catch (CacheException e) {
+                if (CacheFailures.isStoreFull(e)) {
+                    return false;
+                }
+                throw e;
+            }
+        });
+    }
+
+    /** Runs a put, and removes the key if that fails or returns false. */
+    public final boolean replace(Object key, Predicate<CacheAccess> put) {
+        try {
+            return Objects.equals(
+                    change(key, access -> {
+                        boolean isStored = put.test(access);
+                        if (!isStored) {
+                            access.invalidate(key);
+                        }
+                        return isStored;
+                    }),
+                    true);
+        } catch (RuntimeException e) {
+            throw e instanceof CacheEntryListenerException ? e : refused(key, e);
+        }
+    }
+
+    /** Removes the old value of a put that has failed, and returns that failure. */
+    public final RuntimeException refused(Object key, RuntimeException failure) {
+        try {
+            if (!CacheFailures.isOutage(failure)) {
+                invalidate(key);
+            }
+        } catch (RuntimeException e) {
+            if (!e.equals(failure)) {
+                failure.addSuppressed(e);
+            }
+        }
+        return failure;
+    }
+
+    /** Removes with the writer. Returns whether the key had an entry; false for all entries. */
+    public final boolean remove(@Nullable Object key) {
+        return Objects.equals(change(key, access -> removeWithWriter(access, key)), true);
+    }
+
+    static boolean removeWithWriter(CacheAccess access, @Nullable Object key) {
+        if (key != null) {
+            return access.cache().remove(key);
+        }
+        access.cache().removeAll();
+        return false;
+    }
+
+    /** Removes without the writer. */
+    public final void invalidate(@Nullable Object key) {
+        var unused = change(key, access -> {
+            access.invalidate(key);
+            return true;
+        });
+    }
+
+    final boolean isUnstorableKey(@Nullable Object key, Throwable failure) {
+        if (key == null || !CacheFailures.isSerializationFailure(failure)) {
+            return false;
+        }
+        try {
+            var unused = open(access -> access.id(key).equals(key));
+            return false;
+        } catch (CacheException e) {
+            return CacheFailures.isSerializationFailure(e);
+        }
+    }
+
+    /** Returns whether an annotated method runs uncached after this failure, because of its key or value. Warns once. */
+    public final boolean isUncacheable(@Nullable Object key, Throwable failure) {
+        boolean isUncacheable = CacheFailures.isUncacheableEntry(failure) || isUnstorableKey(key, failure);
+        if (isUncacheable) {
+            warnOfUncacheable(failure);
+        }
+        return isUncacheable;
+    }
+
+    public final void warnOfUncacheable(Throwable cause) {
+        if (hasWarned.compareAndSet(false, true)) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Calls are not cached in '" + name
+                            + "' if their key or value cannot be stored safely, and a put or eviction with a key that"
+                            + " cannot be serialized clears that cache. The first cause: " + cause.getMessage());
+        }
+    }
+
+    public final boolean writesThrough() {
+        return Objects.equals(open(CacheAccess::writesThrough), true);
+    }
+
+    /**
+     * Runs the put or eviction of an annotation, which an uncacheable key or value does not fail unless it would skip a writer.
+     *
+     * @param clear runs if the key cannot be serialized, because an equal one may have been
+     */
+    public final void applyAnnotation(@Nullable Object key, Runnable change, Runnable clear) {
+        try {
+            change.run();
+        } catch (CacheException e) {
+            if (!isUncacheable(key, e) || writesThrough()) {
+                throw e;
+            }
+            if (isUnstorableKey(key, e)) {
+                clear.run();
+            }
+        }
+    }
+}

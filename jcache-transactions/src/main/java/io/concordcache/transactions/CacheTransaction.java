@@ -1,0 +1,339 @@
+package io.concordcache.transactions;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import javax.cache.Cache;
+import javax.cache.CacheManager;
+import javax.cache.event.CacheEntryListenerException;
+import javax.cache.integration.CacheWriterException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cache changes of one database transaction. A changed key is locked from its first change until the transaction ends, and values are
+ * private until it commits. A null key stands for all entries. Thread-safe: an asynchronous result may arrive on another thread, and after the
+ * end. Methods block for the store.
+ */
+public final class CacheTransaction {
+    private static final System.Logger LOG = System.getLogger(CacheTransaction.class.getName());
+
+    /** What a transaction may do to its database. */
+    public enum Mode {
+        READ_WRITE,
+
+        /** Its loads are shared at once, until it changes a cache. */
+        READ_ONLY,
+
+        /** The writes have been committed before the changes are made, so a failed change is not reported again. */
+        COMMITTED
+    }
+
+    private enum State {
+        ACTIVE,
+        COMMITTED,
+        ROLLED_BACK
+    }
+
+    /** @param value null for a miss */
+    public record Lookup(@Nullable Object value) {}
+
+    private final ReadMark began;
+    private final Duration snapshotAge;
+    private final Mode mode;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Map<Cache<?, ?>, CacheChanges> caches = new LinkedHashMap<>();
+
+    /** The changes that the store has not confirmed. The transaction bypasses their caches. */
+    private final Set<TargetKey> unconfirmed = new LinkedHashSet<>();
+
+    private final Set<String> bypassed = new HashSet<>();
+    private final Set<TargetKey> reported = new HashSet<>();
+    private final AtomicLong sequence = new AtomicLong();
+    private final CompletableFuture<Boolean> completed = new CompletableFuture<>();
+    private volatile State state = State.ACTIVE;
+    private volatile boolean isEmpty = true;
+
+    /** @param snapshotAge how old the data of a load may be, if the transaction may have begun before the mark */
+    public CacheTransaction(ReadMark began, Duration snapshotAge, Mode mode) {
+        this.began = began;
+        this.snapshotAge = snapshotAge;
+        this.mode = mode;
+    }
+
+    private <T extends @Nullable Object> T locked(Supplier<T> step) {
+        lock.lock();
+        try {
+            return step.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void runLocked(Runnable step) {
+        var unused = locked(() -> {
+            step.run();
+            return true;
+        });
+    }
+
+    public boolean hasEnded() {
+        return state != State.ACTIVE;
+    }
+
+    /** Returns whether the transaction has neither changes nor values. */
+    public boolean isEmpty() {
+        return isEmpty;
+    }
+
+    /** Returns the number of changes so far, which identifies a savepoint. */
+    public long sequence() {
+        return sequence.get();
+    }
+
+    /** Returns whether what the transaction computes may reflect uncommitted writes. */
+    boolean isPrivate() {
+        return state != State.COMMITTED && (mode != Mode.READ_ONLY || sequence.get() > 0);
+    }
+
+    CompletableFuture<Boolean> completed() {
+        return completed;
+    }
+
+    long sourceStamp(CacheAccess access) {
+        return access.stamp(began, snapshotAge);
+    }
+
+    /** Call before a method runs whose value will be put into a cache of this manager. */
+    public void uses(CacheManager manager) {
+        var unused = began.of(manager);
+    }
+
+    private CacheChanges changesOf(CacheTarget target, CacheAccess access) {
+        isEmpty = false;
+        return caches.computeIfAbsent(
+                access.cache(), cache -> new CacheChanges(target, access, access.stamp(began, Duration.ZERO)));
+    }
+
+    /** Returns what this transaction finds for a key; null if that is what the cache has. */
+    public @Nullable Lookup lookUp(Cache<?, ?> cache, Object key) {
+        return isEmpty
+                ? null
+                : this.<@Nullable Lookup>locked(() -> {
+                    CacheChanges changes = caches.get(cache);
+                    if (bypassed.contains(cache.getName())) {
+                        return new Lookup(null);
+                    }
+                    return changes == null || hasEnded() ? null : changes.lookUp(key);
+                });
+    }
+
+    /** Removes now, and keeps old values out until the end. Returns whether there was an entry. */
+    public boolean evict(CacheTarget target, @Nullable Object key, Eviction kind) {
+        return change(target, key, (changes, access) -> changes.evict(key, kind, sequence.get()));
+    }
+
+    /** Like {@link #evict} with {@link Eviction#RESERVATION}, but never fails: the change itself will. */
+    public void reserve(CacheTarget target, @Nullable Object key) {
+        try {
+            target.applyAnnotation(key, () -> evict(target, key, Eviction.RESERVATION), () -> reserve(target, null));
+        } catch (RuntimeException e) {
+            runLocked(() -> reported.remove(new TargetKey(target, key)));
+            LOG.log(System.Logger.Level.DEBUG, "A transaction proceeds without a soft lock", e);
+        }
+    }
+
+    /** Removes now, and stores the object as it is after the commit, unless somebody else has changed the key since the transaction began. */
+    public void put(CacheTarget target, Object key, Object value) {
+        put(target, key, value, Duration.ZERO);
+    }
+
+    /** Like {@link #put}, for a value that may only have been read. */
+    public void reload(CacheTarget target, Object key, Object value) {
+        put(target, key, value, snapshotAge);
+    }
+
+    private void put(CacheTarget target, Object key, Object value, Duration age) {
+        var unused = change(target, key, (changes, access) -> {
+            changes.put(key, value, access.stamp(began, age), sequence.get());
+            return true;
+        });
+    }
+
+    /** Stores the object after the commit, whatever others do. Until then, and after a rollback, they find the old value. */
+    public void putAtCommit(CacheTarget target, Object key, Object value) {
+        var unused = change(target, key, (changes, access) -> {
+            changes.putAtCommit(key, value, sequence.get());
+            return true;
+        });
+    }
+
+    /** Records that the caller has just stored a value for all, so that the transaction's earlier changes do not undo it. */
+    public void recordStored(Cache<?, ?> cache, Object key) {
+        runLocked(() -> {
+            CacheChanges changes = caches.get(cache);
+            if (changes != null) {
+                changes.recordStored(key);
+            }
+        });
+    }
+
+    private boolean change(CacheTarget target, @Nullable Object key, BiPredicate<CacheChanges, CacheAccess> change) {
+        return locked(() -> {
+            if (hasEnded()) {
+                CacheTransaction late = new CacheTransaction(began, snapshotAge, Mode.COMMITTED);
+                try {
+                    return late.change(target, key, change);
+                } finally {
+                    var unused = late.complete(state == State.COMMITTED);
+                }
+            }
+            sequence.incrementAndGet();
+            TargetKey slot = new TargetKey(target, key);
+            try {
+                Boolean result = target.change(key, access -> change.test(changesOf(target, access), access));
+                if (result == null) {
+                    addUnconfirmed(slot); // the cache may be created before the commit
+                }
+                return Objects.equals(result, true);
+            } catch (RuntimeException e) {
+                if (CacheFailures.isOutage(e) || CacheFailures.isStoreFull(e) || e instanceof CacheWriterException) {
+                    addUnconfirmed(slot);
+                }
+                reported.add(slot);
+                throw e;
+            }
+        });
+    }
+
+    private void addUnconfirmed(TargetKey slot) {
+        isEmpty = false;
+        unconfirmed.add(slot);
+        bypassed.add(slot.target().name());
+    }
+
+    /** Stores a loaded value now, at the commit, or never. Returns false if it is known not to be stored. */
+    boolean store(GuardedLoad.Start load, Object value, BooleanSupplier store) {
+        Boolean isRetained = this.<@Nullable Boolean>locked(() -> isPrivate()
+                ? (Boolean) (!hasEnded()
+                        && !bypassed.contains(load.target().name())
+                        && changesOf(load.target(), load.access()).retain(load, value, store))
+                : null);
+        return isRetained == null ? store.getAsBoolean() : isRetained;
+    }
+
+    void discardLoads(CacheTarget target, @Nullable Object key) {
+        runLocked(() -> caches.values().stream()
+                .filter(changes -> changes.target().name().equals(target.name()))
+                .forEach(changes -> changes.discardLoads(key)));
+    }
+
+    /** Follows a rollback to the savepoint with this {@link #sequence}. */
+    public void rollBackTo(long savepoint) {
+        runLocked(() -> List.copyOf(caches.values())
+                .forEach(changes -> changes.rollBackTo(savepoint).forEach(key -> reserve(changes.target(), key))));
+    }
+
+    /** Makes sure that the locks are held during the commit, as far as the store is available. Never fails. */
+    void prepare() {
+        runLocked(() -> List.copyOf(unconfirmed).forEach(slot -> reserve(slot.target(), slot.key())));
+        renew();
+    }
+
+    void renew() {
+        runLocked(() -> {
+            for (CacheChanges changes : caches.values()) {
+                try {
+                    changes.renew();
+                } catch (RuntimeException e) {
+                    LOG.log(System.Logger.Level.DEBUG, "A transaction commits without renewing its soft lock", e);
+                }
+            }
+        });
+    }
+
+    /**
+     * Releases the locks and, after a commit, stores the values. A second call does nothing.
+     *
+     * @return the first failure that the application does not tolerate, which has been logged; null if there is none
+     */
+    public @Nullable RuntimeException complete(boolean isCommitted) {
+        lock.lock();
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            if (hasEnded()) {
+                return null;
+            }
+            state = isCommitted ? State.COMMITTED : State.ROLLED_BACK;
+            return isEmpty ? null : report(finish(isCommitted));
+        } finally {
+            lock.unlock();
+            completed.complete(isCommitted);
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private Map<TargetKey, RuntimeException> finish(boolean isCommitted) {
+        Map<TargetKey, RuntimeException> failures = new LinkedHashMap<>();
+        for (CacheChanges changes : caches.values()) {
+            try {
+                changes.release(isCommitted);
+            } catch (CacheEntryListenerException e) {
+                failures.put(
+                        new TargetKey(changes.target(), changes.removedKeys().get(0)), e);
+            } catch (RuntimeException e) {
+                // The removals succeed, for example in a reopened cache, or are deferred.
+                changes.removedKeys().forEach(key -> unconfirmed.add(new TargetKey(changes.target(), key)));
+            }
+        }
+        for (TargetKey slot : unconfirmed) {
+            try {
+                slot.target().invalidate(slot.key());
+            } catch (RuntimeException e) {
+                failures.put(slot, e);
+            }
+        }
+        if (isCommitted) {
+            caches.values()
+                    .forEach(changes ->
+                            changes.publish((key, e) -> failures.put(new TargetKey(changes.target(), key), e)));
+        }
+        caches.clear();
+        return failures;
+    }
+
+    private @Nullable RuntimeException report(Map<TargetKey, RuntimeException> failures) {
+        RuntimeException first = null;
+        for (Map.Entry<TargetKey, RuntimeException> failure : failures.entrySet()) {
+            TargetKey slot = failure.getKey();
+            try {
+                if (mode != Mode.COMMITTED || !reported.contains(slot)) {
+                    slot.target().report(slot.key(), failure.getValue());
+                }
+            } catch (RuntimeException e) {
+                if (first == null) {
+                    first = e;
+                    LOG.log(
+                            System.Logger.Level.ERROR,
+                            "The cache '" + slot.target().name()
+                                    + "' could not be updated after a transaction ended, and may hold a stale entry"
+                                    + (CacheFailures.isOutage(e) ? " until a retry removes it" : "; clear it"),
+                            e);
+                }
+            }
+        }
+        return first;
+    }
+}

@@ -1,0 +1,216 @@
+package io.concordcache.transactions;
+
+import io.concordcache.jcache.AnnotationSupport;
+import io.concordcache.jcache.CacheRejectedException;
+import io.concordcache.jcache.ConcordCache;
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.jcache.DeferredInvalidations;
+import io.concordcache.jcache.LoadMark;
+import io.concordcache.jcache.operation.CacheUpdate;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreHolder;
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import javax.cache.Cache;
+import javax.cache.CacheManager;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link CacheAccess} for Concord's caches. Loaded only if the provider is on the class path. */
+record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport support) implements CacheAccess {
+    /** Returns null for a cache of another provider. */
+    static @Nullable CacheAccess of(Cache<Object, Object> cache) {
+        return cache instanceof ConcordCache<Object, Object> concord
+                ? new ConcordAccess(concord, new AnnotationSupport(concord))
+                : null;
+    }
+
+    /** Returns the present point in a manager's history; null for another provider. */
+    static @Nullable Object mark(CacheManager manager) {
+        return manager instanceof ConcordCacheManager concord ? concord.mark() : null;
+    }
+
+    static boolean isOutage(Throwable failure) {
+        return DeferredInvalidations.isTransient(failure);
+    }
+
+    static boolean isStoreFull(Throwable failure) {
+        return CacheRejectedException.isStoreFull(failure);
+    }
+
+    static boolean isSerializationFailure(Throwable failure) {
+        return failure instanceof CacheRejectedException && failure.getCause() instanceof MarshalException;
+    }
+
+    static boolean isUncacheableEntry(Throwable failure) {
+        return failure instanceof CacheRejectedException
+                && ((failure.getCause() instanceof MarshalException marshal && marshal.isUnrepresentable())
+                        || (failure.getCause() instanceof RequestRejectedException rejected
+                                && rejected.reason() == RequestRejectedException.Reason.KEY_TOO_LARGE));
+    }
+
+    @Override
+    public Object id(Object key) {
+        return support.codec().key(key);
+    }
+
+    @Override
+    public Snapshot snapshot(Object value) {
+        Bytes state = support.codec().value(value);
+        return new Snapshot() {
+
+            @Override
+            public @Nullable Object restore() {
+                return support.codec().readValue(state);
+            }
+
+            @Override
+            public boolean isUnchanged() {
+                return state.equals(support.codec().value(value));
+            }
+
+            @Override
+            public int bytes() {
+                return state.length();
+            }
+        };
+    }
+
+    @Override
+    public long stamp(@Nullable ReadMark mark, Duration age) {
+        return support.stampAt(mark == null ? null : (LoadMark) mark.of(cache.getCacheManager()), age);
+    }
+
+    @Override
+    public Load beginLoad(Object key, long stamp) {
+        var load = support.beginLoadAt(key, stamp);
+        return new Load(load::prepare, load::isCurrent);
+    }
+
+    @Override
+    public Load beginReadThrough(Object key, long stamp) {
+        return new Load(
+                value -> support.prepareWithoutWriter(key, value, stamp), support.beginLoadAt(key, stamp)::isCurrent);
+    }
+
+    @Override
+    public Load beginReload(Object key) {
+        var load = cache.beginReload(key, Duration.ZERO);
+        return new Load(load::prepare, load::isCurrent);
+    }
+
+    @Override
+    public boolean needsRefreshes() {
+        return support.needsRefreshes();
+    }
+
+    @Override
+    public @Nullable Refresh claimRefresh(Object key, LongSupplier stamp) {
+        var claim = support.claimRefresh(key);
+        if (claim == null) {
+            return null;
+        }
+        long since = stamp.getAsLong();
+        Load load = new Load(
+                value -> {
+                    Bytes bytes = support.codec().value(value);
+                    return () -> claim.store(bytes, since);
+                },
+                () -> false);
+        return new Refresh(load, failure -> {
+            if (failure != null) {
+                claim.failed(failure);
+            }
+            claim.close();
+        });
+    }
+
+    @Override
+    public Update beginUpdate(long stamp) {
+        CacheUpdate update = support.beginUpdate(stamp);
+        Map<Bytes, CacheUpdate.Fill> fills = new LinkedHashMap<>();
+        return new Update() {
+
+            @Override
+            public boolean remove(@Nullable Object key) {
+                return support.remove(update, key) > 0;
+            }
+
+            @Override
+            public void keep(Object id) {
+                update.keep((Bytes) id);
+            }
+
+            @Override
+            public void fill(Object id, Object value, long since) {
+                fills.put((Bytes) id, new CacheUpdate.Fill(support.codec().value(value), since));
+            }
+
+            @Override
+            public BooleanSupplier watch(Object id, long since) {
+                BooleanSupplier watch = update.watch((Bytes) id, since);
+                return () -> !support.hasDeferredInvalidations() && watch.getAsBoolean();
+            }
+
+            @Override
+            public void renew() {
+                update.renew();
+            }
+
+            @Override
+            public void end(Consumer<RuntimeException> onRejectedValue) {
+                support.end(update, fills, onRejectedValue::accept);
+            }
+        };
+    }
+
+    @Override
+    public void invalidate(@Nullable Object key) {
+        if (key == null) {
+            new StandardAccess(cache).invalidate(null);
+        } else {
+            var unused = cache.invalidate(key);
+        }
+    }
+
+    @Override
+    public void invalidateLater(@Nullable Object key) {
+        DeferredInvalidations deferred = cache.getCacheManager().unwrap(DeferredInvalidations.class);
+        if (key == null) {
+            deferred.clear(cache.getName());
+        } else {
+            deferred.invalidate(cache.getName(), key);
+        }
+    }
+
+    @Override
+    public boolean writesThrough() {
+        return support.writesThrough();
+    }
+
+    @Override
+    public void callWriter(Object key, Object value) {
+        support.callWriter(key, value);
+    }
+
+    @Override
+    public void recordHit() {
+        support.recordHit();
+    }
+
+    @Override
+    public void declareValueType(Type type) {
+        cache.getCacheManager().unwrap(ConcordCacheManager.class).declareValueType(cache.getName(), type);
+    }
+
+    @Override
+    public boolean isAvailable() {
+        return !cache.getCacheManager().unwrap(StoreHolder.class).store().isDegraded();
+    }
+}

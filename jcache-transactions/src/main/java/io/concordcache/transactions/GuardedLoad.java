@@ -1,0 +1,151 @@
+package io.concordcache.transactions;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import javax.cache.Cache;
+import org.jspecify.annotations.Nullable;
+
+/** A load of one key by an annotated method, in or outside of a transaction. Thread-safe. */
+public final class GuardedLoad {
+    /** Short, because the transaction may be waiting for a database lock of the waiter. */
+    private static final long COMMIT_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final Map<Slot, Uncommitted> UNCOMMITTED = new ConcurrentHashMap<>();
+
+    private record Slot(Cache<?, ?> cache, Object id) {}
+
+    private record Uncommitted(CacheTransaction transaction, Thread thread, long deadlineNanos) {}
+
+    /**
+     * The start of a load in a transaction.
+     *
+     * @param stamp the load timestamp of that moment
+     * @param sourceStamp that of the oldest data that the transaction may see
+     */
+    record Start(
+            CacheTransaction transaction,
+            CacheTarget target,
+            CacheAccess access,
+            Object id,
+            long sequence,
+            long stamp,
+            long sourceStamp) {}
+
+    /** The key that a caller has looked up, and its transaction, if any. */
+    public record Request(
+            CacheTarget target,
+            CacheAccess access,
+            Object key,
+            @Nullable CacheTransaction transaction) {
+        private long sourceStamp(@Nullable ReadMark since) {
+            return transaction == null ? access.stamp(since, Duration.ZERO) : transaction.sourceStamp(access);
+        }
+
+        /** Begins a load of a source that is read from now on, or was read since the mark. */
+        public GuardedLoad begin(@Nullable ReadMark since) {
+            return new GuardedLoad(this, access.beginLoad(key, sourceStamp(since)), since, failure -> {});
+        }
+
+        /** Like {@link #begin}, for a value that is not passed to a cache writer. */
+        public GuardedLoad beginReadThrough() {
+            return new GuardedLoad(this, access.beginReadThrough(key, sourceStamp(null)), null, failure -> {});
+        }
+
+        /** After a hit: returns a load if this caller is to refresh the entry, and must then call {@link GuardedLoad#endRefresh}. */
+        public @Nullable GuardedLoad beginRefresh() {
+            CacheAccess.Refresh refresh = transaction != null && transaction.lookUp(access.cache(), key) != null
+                    ? null
+                    : access.claimRefresh(key, () -> sourceStamp(null));
+            return refresh == null ? null : new GuardedLoad(this, refresh.load(), null, refresh.end());
+        }
+
+        /** Waits briefly for the transaction of an {@linkplain GuardedLoad#announce announced} load of the key. Returns whether one has committed. */
+        public boolean awaitCommit() {
+            Uncommitted other =
+                    UNCOMMITTED.isEmpty() ? null : UNCOMMITTED.get(new Slot(access.cache(), access.id(key)));
+            return other != null
+                    && !other.thread.equals(Thread.currentThread())
+                    && other.transaction
+                            .completed()
+                            .copy()
+                            .completeOnTimeout(false, other.deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+                            .join();
+        }
+    }
+
+    private final CacheAccess.Load load;
+    private final @Nullable Start start;
+    private final boolean wasPrivate;
+    private final Consumer<@Nullable Throwable> endRefresh;
+
+    private GuardedLoad(
+            Request request,
+            CacheAccess.Load load,
+            @Nullable ReadMark since,
+            Consumer<@Nullable Throwable> endRefresh) {
+        this.load = load;
+        this.endRefresh = endRefresh;
+        CacheTransaction transaction = request.transaction;
+        CacheAccess access = request.access;
+        this.wasPrivate = transaction != null && transaction.isPrivate();
+        this.start = transaction == null
+                ? null
+                : new Start(
+                        transaction,
+                        request.target,
+                        access,
+                        access.id(request.key),
+                        since == null ? transaction.sequence() : 0,
+                        access.stamp(since, Duration.ZERO),
+                        transaction.sourceStamp(access));
+    }
+
+    /** Stores the value unless it may be stale; if it {@link #isPrivate}, at the commit. Returns false if it was refused. Blocks. */
+    public boolean store(Object value) {
+        BooleanSupplier store = load.prepare().apply(value);
+        return start == null ? store.getAsBoolean() : start.transaction.store(start, value, store);
+    }
+
+    /** Lets other callers of a method that should run once per key wait for the commit that stores its value. */
+    public void announce() {
+        if (start != null && isPrivate()) {
+            Slot slot = new Slot(start.access.cache(), start.id);
+            Uncommitted mine =
+                    new Uncommitted(start.transaction, Thread.currentThread(), System.nanoTime() + COMMIT_WAIT_NANOS);
+            // Replacing an overdue one would make each waiter wait for the one before it.
+            if (UNCOMMITTED.putIfAbsent(slot, mine) == null) {
+                var unused = start.transaction.completed().thenRun(() -> UNCOMMITTED.remove(slot, mine));
+            }
+        }
+    }
+
+    /** Returns whether the outcome may reflect uncommitted writes. */
+    public boolean isPrivate() {
+        return start != null && start.transaction.isPrivate();
+    }
+
+    /** Returns whether the outcome may be given to other callers: the key is absent, and nobody has written it since. Blocks. */
+    public boolean isShareable() {
+        return !wasPrivate && !isPrivate() && load.isCurrent().getAsBoolean();
+    }
+
+    /** @param failure that of the method, or null */
+    public void endRefresh(@Nullable Throwable failure) {
+        endRefresh.accept(failure);
+    }
+
+    public static void warnOfAsynchronousRefresh(String cache, AtomicBoolean hasWarned) {
+        if (!hasWarned.get() && hasWarned.compareAndSet(false, true)) {
+            System.getLogger(GuardedLoad.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "The setting refresh-after of the cache '" + cache
+                                    + "' has no effect on asynchronous methods; use time-to-live");
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.concordcache.transactions;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Consumer;
+import javax.cache.CacheManager;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the transactions of one application with the annotated calls in which they run. Thread-safe; call it on the transaction's thread. */
+public final class TransactionCoordinator {
+    private static final System.Logger LOG = System.getLogger(TransactionCoordinator.class.getName());
+
+    private record Frame(AnnotatedCall call, @Nullable Frame caller) {}
+
+    private final Duration snapshotAge;
+    private final Set<CacheManager> managers = new CopyOnWriteArraySet<>();
+    private final ThreadLocal<@Nullable Frame> running = new ThreadLocal<>();
+
+    /** @param snapshotAge how old the data of a load may be, if its transaction may have begun unnoticed */
+    public TransactionCoordinator(Duration snapshotAge) {
+        this.snapshotAge = snapshotAge;
+    }
+
+    /** Makes later transactions mark their start in the history of this manager. */
+    public void register(CacheManager manager) {
+        if (managers.add(manager)) {
+            managers.removeIf(CacheManager::isClosed);
+        }
+    }
+
+    public ReadMark mark() {
+        return new ReadMark(managers);
+    }
+
+    /** Returns a transaction that no call observes. */
+    public CacheTransaction create(CacheTransaction.Mode mode) {
+        return new CacheTransaction(mark(), snapshotAge, mode);
+    }
+
+    /** Returns the state for a database transaction that has begun. The caller must complete it. */
+    public CacheTransaction begin(CacheTransaction.Mode mode) {
+        Frame top = running.get();
+        if (top == null || mode == CacheTransaction.Mode.READ_ONLY) {
+            return create(mode);
+        }
+        CacheTransaction begun = Objects.requireNonNullElseGet(top.call.takeUpcoming(), () -> create(mode));
+        forEachCall(call -> call.afterBegin(begun));
+        return begun;
+    }
+
+    /** Locks all that the commit of a read-write transaction makes stale. Blocks, and never fails. */
+    public void beforeCommit(CacheTransaction transaction, @Nullable String name) {
+        forEachCall(call -> {
+            try {
+                call.beforeCommit(transaction, name);
+            } catch (RuntimeException e) {
+                LOG.log(
+                        System.Logger.Level.DEBUG,
+                        "The keys of a call are not known before its commit",
+                        e); // the call reports it
+            }
+        });
+        transaction.prepare();
+    }
+
+    public void afterRollback(@Nullable String name) {
+        forEachCall(call -> call.afterRollback(name));
+    }
+
+    public void afterPut(CacheTarget target, Object key) {
+        forEachCall(call -> call.afterPut(target, key));
+    }
+
+    private void forEachCall(Consumer<AnnotatedCall> action) {
+        for (Frame frame = running.get(); frame != null; frame = frame.caller) {
+            action.accept(frame.call);
+        }
+    }
+
+    void push(AnnotatedCall call) {
+        running.set(new Frame(call, running.get()));
+    }
+
+    void pop() {
+        running.set(Objects.requireNonNull(running.get()).caller);
+    }
+}

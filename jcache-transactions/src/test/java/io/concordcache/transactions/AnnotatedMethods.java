@@ -1,0 +1,39 @@
+package io.concordcache.transactions;
+
+import java.util.function.Supplier;
+
+/** A bean with one framework's annotations, on the cache {@code prices}. Each method runs its last argument. */
+public interface AnnotatedMethods {
+    Object get(Object key, Supplier<Object> body);
+
+    /** Runs once for concurrent callers. */
+    Object getOnce(Object key, Supplier<Object> body);
+
+    /** Uses the cache {@code refreshed}. */
+    Object getRefreshed(Object key, Supplier<Object> body);
+
+    Object getRefreshedOnce(Object key, Supplier<Object> body);
+
+    Object put(Object key, Object value, Runnable body);
+
+    void evict(Object key, Runnable body);
+
+    void evictEarly(Object key, Runnable body);
+
+    void clear(Runnable body);
+
+    Object transactionalPut(Object key, Object value, Runnable body);
+
+    void transactionalEvict(Object key, Runnable body);
+
+    void transactionalEvictEarly(Object key, Runnable body);
+
+    void transactionalClear(Runnable body);
+
+    void transactionalClearEarly(Runnable body);
+
+    void newTransaction(Runnable body);
+
+    /** Runs the action as the database commit of the current transaction: after all callbacks that precede it, and before all others. */
+    void atCommit(Runnable action);
+}

@@ -1,0 +1,19 @@
+package io.concordcache.transactions;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+
+@AnalyzeClasses(packages = "io.concordcache.transactions", importOptions = ImportOption.DoNotIncludeTests.class)
+class ArchitectureTest {
+    @ArchTest
+    static final ArchRule ONLY_CONCORD_ACCESS_NEEDS_THE_PROVIDER = classes()
+            .that()
+            .haveNameNotMatching(".*\\.ConcordAccess.*")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage("java..", "javax.cache..", "org.jspecify..", "io.concordcache.transactions");
+}

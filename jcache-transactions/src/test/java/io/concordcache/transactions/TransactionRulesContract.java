@@ -1,0 +1,401 @@
+package io.concordcache.transactions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.raft.shard.ShardedCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import javax.cache.Cache;
+import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
+import javax.cache.event.CacheEntryRemovedListener;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+
+/** The rules for annotated methods in transactions. Each call must return what it could return without a cache. */
+@Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+public abstract class TransactionRulesContract {
+    protected static final Runnable NOTHING = () -> {};
+    protected static final String MISS = "miss";
+
+    protected final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    protected ConcordCacheManager manager;
+    protected AnnotatedMethods methods;
+    private final StoreRole role;
+
+    protected TransactionRulesContract(StoreRole role) {
+        this.role = role;
+    }
+
+    protected abstract AnnotatedMethods startApplication();
+
+    @BeforeAll
+    public void start() throws IOException {
+        manager = role.start("caches.refreshed.refresh-after=100ms&limits.value=64KB", opened);
+        methods = startApplication();
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
+            read(newKey());
+            methods.getRefreshed(newKey(), () -> MISS);
+            return opened.stream()
+                    .allMatch(each -> !(each instanceof ShardedCluster cluster)
+                            || role != StoreRole.PARTITIONED
+                            || cluster.view().isBalanced());
+        });
+        IntStream.range(0, 30).forEach(i -> read(newKey())); // so that the client has heard from each shard
+    }
+
+    @AfterAll
+    public void stop() throws Exception {
+        while (!opened.isEmpty()) {
+            opened.pop().close();
+        }
+    }
+
+    protected static String newKey() {
+        return UUID.randomUUID().toString();
+    }
+
+    protected static <T> CompletableFuture<T> inBackground(Supplier<T> call) {
+        return CompletableFuture.supplyAsync(call, task -> new Thread(task).start());
+    }
+
+    protected static void elsewhere(Runnable work) {
+        CompletableFuture.runAsync(work, task -> new Thread(task).start()).join();
+    }
+
+    protected final Object read(Object key) {
+        return read(key, MISS);
+    }
+
+    /** Calls the cached method outside any transaction, while the database has this row. */
+    protected final Object read(Object key, Object row) {
+        return inBackground(() -> methods.get(key, () -> row)).join();
+    }
+
+    protected final void rollBack(Runnable work) {
+        assertThatThrownBy(() -> methods.newTransaction(() -> {
+                    work.run();
+                    throw new IllegalStateException("rollback");
+                }))
+                .hasMessage("rollback");
+    }
+
+    protected final boolean hasSoftLocks() {
+        return role != StoreRole.LEVEL_2;
+    }
+
+    private List<BiFunction<Object, Supplier<Object>, Object>> readers() {
+        return List.of(methods::get, methods::getOnce);
+    }
+
+    /** Returns the ways to change a key's row to "new" in a transaction with one annotated write. */
+    protected Map<String, BiConsumer<String, Runnable>> writers() {
+        Map<String, BiConsumer<String, Runnable>> plain = Map.of(
+                "put",
+                (key, body) -> methods.put(key, "new", body),
+                "evict",
+                methods::evict,
+                "early evict",
+                methods::evictEarly,
+                "clear",
+                (key, body) -> methods.clear(body));
+        Map<String, BiConsumer<String, Runnable>> all = new TreeMap<>(Map.of(
+                "transactional put", (key, body) -> methods.transactionalPut(key, "new", body),
+                "transactional evict", methods::transactionalEvict,
+                "transactional early evict", methods::transactionalEvictEarly,
+                "transactional clear", (key, body) -> methods.transactionalClear(body),
+                "transactional early clear", (key, body) -> methods.transactionalClearEarly(body)));
+        plain.forEach((name, write) -> {
+            all.put(name + " in a transaction", (key, body) -> methods.newTransaction(() -> write.accept(key, body)));
+            all.put(
+                    name + " around a transaction",
+                    (key, body) -> write.accept(key, () -> methods.newTransaction(body)));
+        });
+        return all;
+    }
+
+    /** What others find during the commit is what they would find after a crash. */
+    @Test
+    public void nobodyReadsTheOldValueAfterTheCommit() {
+        writers().forEach((name, write) -> {
+            String key = newKey();
+            List<Object> seen = new ArrayList<>(List.of(read(key, "old")));
+            write.accept(
+                    key,
+                    () -> methods.atCommit(() -> {
+                        seen.add(read(key, "old"));
+                        seen.add(read(key, "new"));
+                    }));
+            seen.add(read(key, "new"));
+            seen.add(read(key));
+
+            assertThat(seen).as(name).containsExactly("old", "old", hasSoftLocks() ? "new" : "old", "new", "new");
+        });
+    }
+
+    @Test
+    public void aCommittedPutIsAHit() {
+        writers().forEach((name, write) -> {
+            String key = newKey();
+            methods.evict(key, NOTHING);
+            write.accept(key, NOTHING);
+
+            assertThat(read(key)).as(name).isEqualTo(name.contains("put") ? "new" : MISS);
+        });
+    }
+
+    /** Takes the least of several counts, because lease renewals are commands too. Counts only those for the home shard. */
+    private long commandsOf(Runnable before, Runnable work) {
+        return LongStream.range(0, 5)
+                .map(attempt -> {
+                    before.run();
+                    long start = manager.store().metrics().commit().commands();
+                    work.run();
+                    return manager.store().metrics().commit().commands() - start;
+                })
+                .min()
+                .orElseThrow();
+    }
+
+    @Test
+    public void oneAnnotatedWriteCostsTwoReplicatedWrites() {
+        writers().forEach((name, write) -> {
+            String key = newKey();
+            int limit = name.equals("early evict around a transaction") ? 3 : 2; // one precedes the transaction
+
+            assertThat(commandsOf(() -> read(key), () -> write.accept(key, NOTHING)))
+                    .as(name)
+                    .isLessThanOrEqualTo(hasSoftLocks() ? limit : limit + 1);
+        });
+    }
+
+    @Test
+    public void anOlderCommitDoesNotOverwriteANewerOne() {
+        writers().forEach((name, write) -> {
+            for (Consumer<String> newer : List.<Consumer<String>>of(
+                    key -> methods.transactionalPut(key, "newer", NOTHING), key -> methods.evict(key, NOTHING))) {
+                String key = newKey();
+                write.accept(key, () -> methods.atCommit(() -> elsewhere(() -> newer.accept(key))));
+
+                assertThat(read(key, "newer")).as(name).isEqualTo("newer");
+            }
+        });
+    }
+
+    @Test
+    public void aPutOfARowThatWasOnlyReadDoesNotOverwriteALaterCommit() {
+        String key = newKey();
+        methods.transactionalPut(key, "old", () -> elsewhere(() -> methods.transactionalEvict(key, NOTHING)));
+
+        assertThat(read(key, "new")).isEqualTo("new");
+    }
+
+    @Test
+    public void aLoadIsPrivateUntilTheCommit() {
+        for (var reader : readers()) {
+            String seenByOthers = newKey();
+            String committed = newKey();
+            String rolledBack = newKey();
+            methods.newTransaction(() -> {
+                assertThat(reader.apply(seenByOthers, () -> "uncommitted")).isEqualTo("uncommitted");
+                assertThat(inBackground(() -> reader.apply(seenByOthers, () -> "old"))
+                                .join())
+                        .isEqualTo("old");
+                assertThat(reader.apply(committed, () -> "new")).isEqualTo("new");
+                assertThat(reader.apply(committed, () -> MISS)).isEqualTo("new");
+            });
+            rollBack(() ->
+                    assertThat(reader.apply(rolledBack, () -> "uncommitted")).isEqualTo("uncommitted"));
+
+            assertThat(List.of(read(committed), read(rolledBack))).containsExactly("new", MISS);
+        }
+    }
+
+    @Test
+    public void aPrivateLoadIsNotServedAfterAnothersCommit() {
+        Map<String, BiConsumer<String, Runnable>> writers = writers();
+        writers.put("without a transaction", methods::evict);
+        writers.forEach((name, write) -> methods.newTransaction(() -> {
+            String key = newKey();
+            IntStream.range(0, 5).forEach(i -> methods.get(key, () -> "old"));
+            elsewhere(() -> write.accept(key, NOTHING));
+
+            assertThat(methods.get(key, () -> "new")).as(name).isEqualTo("new");
+        }));
+    }
+
+    @Test
+    public void aLoadBetweenAnEarlyEvictionAndTheWriteIsNotCached() {
+        String key = newKey();
+        methods.newTransaction(() -> {
+            methods.evictEarly(key, () -> methods.get(key, () -> "old"));
+            assertThat(methods.get(key, () -> "new")).isEqualTo("new");
+        });
+
+        assertThat(read(key, "new")).isEqualTo("new");
+    }
+
+    @Test
+    public void aPutStoresTheObjectAsItIsAtTheCommit() {
+        String put = newKey();
+        String loaded = newKey();
+        int[] version = {0};
+        methods.newTransaction(() -> {
+            methods.put(put, version, NOTHING);
+            methods.get(loaded, () -> version);
+            methods.atCommit(() -> version[0]++);
+        });
+
+        assertThat(read(put)).isEqualTo(new int[] {1});
+        assertThat(read(loaded, version)).isEqualTo(new int[] {1});
+    }
+
+    @Test
+    public void aClearDoesNotCancelLaterPutsAndLoads() {
+        for (Consumer<Runnable> afterClear : List.<Consumer<Runnable>>of(
+                methods::transactionalClearEarly,
+                body -> methods.newTransaction(() -> {
+                    methods.clear(NOTHING);
+                    body.run();
+                }))) {
+            List<String> keys =
+                    Stream.generate(TransactionRulesContract::newKey).limit(22).toList();
+            keys.forEach(key -> read(key, "old"));
+            AtomicInteger runs = new AtomicInteger();
+            afterClear.accept(() -> {
+                keys.subList(2, 22).forEach(key -> methods.put(key, "new", NOTHING));
+                assertThat(commandsOf(
+                                NOTHING,
+                                () -> IntStream.range(0, 100)
+                                        .forEach(i -> methods.get(keys.get(1), runs::incrementAndGet))))
+                        .isLessThan(10);
+            });
+
+            assertThat(runs).hasValue(1);
+            assertThat(keys.subList(0, 2)).map(this::read).containsExactly(MISS, 1);
+            assertThat(keys.subList(2, 22)).map(this::read).containsOnly("new");
+        }
+    }
+
+    @Test
+    public void aRollbackLeavesNoUncommittedPut() {
+        String key = newKey();
+        rollBack(() -> methods.put(key, "uncommitted", NOTHING));
+
+        assertThat(List.of(read(key, "old"), read(key))).containsOnly("old");
+    }
+
+    @Test
+    public void aRefusedPutLeavesNoOldValue() {
+        byte[] tooLarge = new byte[100_000];
+        new Random(1).nextBytes(tooLarge);
+        for (Object refused : List.of(tooLarge, new Object())) {
+            for (Consumer<Runnable> context : List.<Consumer<Runnable>>of(Runnable::run, methods::newTransaction)) {
+                String key = newKey();
+                String other = newKey();
+                read(key, "old");
+                context.accept(() -> {
+                    var unused = catchThrowable(() -> methods.put(key, refused, NOTHING));
+                    methods.put(other, "new", NOTHING);
+                });
+
+                assertThat(List.of(read(key, "new"), read(key), read(other))).containsOnly("new");
+            }
+        }
+    }
+
+    @Test
+    public void anUnstorableKeyRunsUncached() {
+        for (Object key : List.of(new Object(), "long".repeat(100_000))) {
+            for (Consumer<Runnable> context : List.<Consumer<Runnable>>of(Runnable::run, methods::newTransaction)) {
+                context.accept(() -> {
+                    methods.transactionalPut(key, "put", NOTHING);
+                    methods.put(key, "put", NOTHING);
+                    methods.evict(key, NOTHING);
+                    readers()
+                            .forEach(reader ->
+                                    assertThat(reader.apply(key, () -> "first")).isEqualTo("first"));
+                });
+
+                assertThat(read(key)).isEqualTo(MISS);
+            }
+        }
+    }
+
+    @Test
+    public void listenersSeeTheRemovalsOfAClear() {
+        methods.clear(NOTHING);
+        read(newKey());
+        AtomicInteger removals = new AtomicInteger();
+        CacheEntryRemovedListener<Object, Object> listener =
+                events -> events.forEach(event -> removals.incrementAndGet());
+        var registration =
+                new MutableCacheEntryListenerConfiguration<Object, Object>(() -> listener, null, false, true);
+        Cache<Object, Object> cache = manager.getCache("prices");
+        cache.registerCacheEntryListener(registration);
+
+        methods.transactionalClear(NOTHING);
+
+        cache.deregisterCacheEntryListener(registration);
+        assertThat(removals).hasValue(1);
+    }
+
+    @Test
+    public void aRefreshRunsInItsCallersThreadWhileOthersHit() {
+        for (var reader : List.<BiFunction<Object, Supplier<Object>, Object>>of(
+                methods::getRefreshed, methods::getRefreshedOnce)) {
+            String key = newKey();
+            assertThat(reader.apply(key, () -> "first")).isEqualTo("first");
+            AtomicBoolean hasFailed = new AtomicBoolean();
+            await().until(() -> {
+                assertThat(reader.apply(key, () -> {
+                            hasFailed.set(true);
+                            throw new IllegalStateException("the database is down");
+                        }))
+                        .isEqualTo("first");
+                return hasFailed.get();
+            });
+            List<Object> seen = new CopyOnWriteArrayList<>();
+            await().pollInSameThread()
+                    .until(() -> reader.apply(key, () -> {
+                                seen.add(Thread.currentThread());
+                                seen.add(inBackground(() -> reader.apply(key, () -> MISS))
+                                        .join());
+                                return "second";
+                            })
+                            .equals("second"));
+
+            assertThat(seen).containsExactly(Thread.currentThread(), "first");
+            assertThat(reader.apply(key, () -> {
+                        throw new IllegalStateException("not a hit");
+                    }))
+                    .isEqualTo("second");
+        }
+    }
+}

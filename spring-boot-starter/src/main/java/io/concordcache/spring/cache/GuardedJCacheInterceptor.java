@@ -1,0 +1,26 @@
+package io.concordcache.spring.cache;
+
+import java.lang.reflect.Method;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.interceptor.CacheOperationInvoker;
+import org.springframework.cache.jcache.interceptor.JCacheInterceptor;
+
+/** Spring's interceptor of JSR-107 annotations, which gives each call an {@link InvocationScope}. Thread-safe. */
+@SuppressWarnings("serial") // as its superclass, whose collaborators are not serializable either
+final class GuardedJCacheInterceptor extends JCacheInterceptor {
+    private final TransactionTracker transactions;
+
+    /** Takes the place of an interceptor that is not initialized yet. */
+    GuardedJCacheInterceptor(JCacheInterceptor original, TransactionTracker transactions) {
+        super(original::getErrorHandler);
+        setCacheOperationSource(original.getCacheOperationSource());
+        this.transactions = transactions;
+    }
+
+    @Override
+    protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method, Object[] args) {
+        InvocationScope scope = new InvocationScope(
+                transactions, method, target, null, result -> super.execute(() -> null, target, method, args));
+        return scope.run(() -> super.execute(() -> scope.invoke(invoker), target, method, args));
+    }
+}

@@ -1,0 +1,48 @@
+package io.concordcache.spring.cache;
+
+import java.lang.reflect.Method;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cache.interceptor.BeanFactoryCacheOperationSourceAdvisor;
+
+/**
+ * Adds an innermost advice to the methods whose puts or evictions refer to {@code #result}, so that their keys are known before the method's
+ * transaction commits. Has no order, so that it runs after the proxies are created.
+ */
+public final class ResultCapturePostProcessor implements BeanPostProcessor {
+    private static final MethodInterceptor CAPTURE = invocation -> {
+        Object result = invocation.proceed();
+        InvocationScope scope = InvocationScope.current();
+        if (scope != null) {
+            scope.captureResult(invocation.getMethod(), result);
+        }
+        return result;
+    };
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof Advised proxy && !proxy.isFrozen()) {
+            for (Advisor advisor : proxy.getAdvisors()) {
+                if (advisor instanceof BeanFactoryCacheOperationSourceAdvisor
+                        && advisor.getAdvice() instanceof GuardedCacheInterceptor interceptor) {
+                    proxy.addAdvisor(new DefaultPointcutAdvisor(
+                            new StaticMethodMatcherPointcut() {
+
+                                @Override
+                                public boolean matches(Method method, Class<?> targetClass) {
+                                    return interceptor.lateChanges(method, targetClass).stream()
+                                            .anyMatch(operation ->
+                                                    GuardedCacheInterceptor.needsResult(operation.toString()));
+                                }
+                            },
+                            CAPTURE));
+                }
+            }
+        }
+        return bean;
+    }
+}

@@ -1,0 +1,115 @@
+package io.concordcache.spring.cache;
+
+import io.concordcache.jcache.AnnotationSupport;
+import io.concordcache.jcache.ConcordCache;
+import io.concordcache.jcache.Versioned;
+import io.concordcache.transactions.CacheTransaction;
+import io.concordcache.transactions.GuardedLoad;
+import javax.cache.integration.CacheLoaderException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache.ValueRetrievalException;
+import org.springframework.cache.interceptor.CacheOperationInvoker;
+
+/** One call of {@code get(key, loader)}. Callers of one key run their loaders one at a time, each on its own thread, and share only cached values. */
+final class SynchronizedLoad {
+    private final SpringCache cache;
+    private final ConcordCache<Object, Object> opened;
+    private final GuardedLoad.Request request;
+    private final MemoizedLoader loader;
+    private boolean hasLed;
+
+    SynchronizedLoad(
+            SpringCache cache,
+            ConcordCache<Object, Object> opened,
+            GuardedLoad.Request request,
+            MemoizedLoader loader) {
+        this.cache = cache;
+        this.opened = opened;
+        this.request = request;
+        this.loader = loader;
+    }
+
+    /** Returns the value as it is stored. */
+    Object run() {
+        CacheTransaction transaction = request.transaction();
+        CacheTransaction.Lookup own = transaction == null ? null : transaction.lookUp(opened, request.key());
+        Object stored = own == null ? getOrLoad() : own.value();
+        if (loader.hasValue()) {
+            return stored == null ? cache.toStored(loader.get()) : stored;
+        }
+        if (stored == null && own == null) {
+            stored = afterCommit();
+        }
+        if (stored == null) {
+            return load(request.beginReadThrough());
+        }
+        GuardedLoad refresh = cache.beginRefresh(request.key(), transaction);
+        return refresh == null ? stored : refresh(refresh, stored);
+    }
+
+    private @Nullable Object getOrLoad() {
+        while (true) {
+            try {
+                return new AnnotationSupport(opened).getOrLoad(request.key(), this::loadForAll);
+            } catch (CacheLoaderException e) {
+                if (hasLed && e.getCause() instanceof Error error) {
+                    throw error;
+                } else if (hasLed) {
+                    throw e.getCause() instanceof RuntimeException cause ? cause : e;
+                }
+                // another caller's loader has failed, possibly because of that caller
+            }
+        }
+    }
+
+    /** Returns null if the value is of no use to other callers. */
+    private @Nullable Object loadForAll() {
+        hasLed = true;
+        if (request.awaitCommit()) {
+            return null;
+        }
+        GuardedLoad load = request.beginReadThrough();
+        Object value = cache.toStored(loader.get());
+        if (loader.isRolledBack()) {
+            return null;
+        }
+        if (load.isPrivate()) {
+            if (load.store(value)) {
+                load.announce();
+            }
+            return null;
+        }
+        // The cache guards the time since the loader began, but a transaction may read an older snapshot.
+        return request.transaction() == null || load.isShareable() ? value : null;
+    }
+
+    private @Nullable Object afterCommit() {
+        var unused = request.awaitCommit();
+        return opened.getVersioned(request.key()).map(Versioned::value).orElse(null);
+    }
+
+    private Object load(GuardedLoad load) {
+        Object value = loader.get();
+        if (!loader.isRolledBack()) {
+            cache.store(load, value);
+        }
+        return cache.toStored(value);
+    }
+
+    private Object refresh(GuardedLoad refresh, Object hit) {
+        Throwable failure = null;
+        try {
+            return load(refresh);
+        } catch (ValueRetrievalException e) {
+            failure = e.getCause() instanceof CacheOperationInvoker.ThrowableWrapper wrapper
+                    ? wrapper.getOriginal()
+                    : e.getCause();
+            if (InvocationScope.isHidden(failure, request.transaction())) {
+                return hit;
+            }
+            throw e;
+        } finally {
+            refresh.endRefresh(failure);
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package io.concordcache.spring.transactions;
+
+import io.concordcache.transactions.AnnotatedMethods;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.cache.annotation.CacheKey;
+import javax.cache.annotation.CacheRemove;
+import org.springframework.cache.annotation.CacheConfig;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+
+@CacheConfig(cacheNames = "prices")
+public class SpringMethods implements AnnotatedMethods {
+    @Override
+    @Cacheable(key = "#p0")
+    public Object get(Object key, Supplier<Object> body) {
+        return body.get();
+    }
+
+    @Override
+    @Cacheable(key = "#p0", sync = true)
+    public Object getOnce(Object key, Supplier<Object> body) {
+        return body.get();
+    }
+
+    @Override
+    @Cacheable(cacheNames = "refreshed", key = "#p0")
+    public Object getRefreshed(Object key, Supplier<Object> body) {
+        return body.get();
+    }
+
+    @Override
+    @Cacheable(cacheNames = "refreshed", key = "#p0", sync = true)
+    public Object getRefreshedOnce(Object key, Supplier<Object> body) {
+        return body.get();
+    }
+
+    @Override
+    @CachePut(key = "#p0")
+    public Object put(Object key, Object value, Runnable body) {
+        body.run();
+        return value;
+    }
+
+    @Override
+    @CacheEvict(key = "#p0")
+    public void evict(Object key, Runnable body) {
+        body.run();
+    }
+
+    @Override
+    @CacheEvict(key = "#p0", beforeInvocation = true)
+    public void evictEarly(Object key, Runnable body) {
+        body.run();
+    }
+
+    @Override
+    @CacheEvict(allEntries = true)
+    public void clear(Runnable body) {
+        body.run();
+    }
+
+    @Override
+    @Transactional
+    @CachePut(key = "#p0")
+    public Object transactionalPut(Object key, Object value, Runnable body) {
+        body.run();
+        return value;
+    }
+
+    @Override
+    @Transactional
+    @CacheEvict(key = "#p0")
+    public void transactionalEvict(Object key, Runnable body) {
+        body.run();
+    }
+
+    @Override
+    @Transactional
+    @CacheEvict(key = "#p0", beforeInvocation = true)
+    public void transactionalEvictEarly(Object key, Runnable body) {
+        body.run();
+    }
+
+    @Override
+    @Transactional
+    @CacheEvict(allEntries = true)
+    public void transactionalClear(Runnable body) {
+        body.run();
+    }
+
+    @Override
+    @Transactional
+    @CacheEvict(allEntries = true, beforeInvocation = true)
+    public void transactionalClearEarly(Runnable body) {
+        body.run();
+    }
+
+    @Override
+    @Transactional(propagation = Propagation.REQUIRES_NEW)
+    public void newTransaction(Runnable body) {
+        body.run();
+    }
+
+    @Override
+    public void atCommit(Runnable action) {
+        ObservedTransactionManager.atCommit(action);
+    }
+
+    @Transactional
+    @CacheEvict(key = "#result[0]", condition = "#result != null")
+    public List<String> evictByResult(String key, Runnable body) {
+        body.run();
+        return List.of(key);
+    }
+
+    @CacheEvict(key = "#result[0]")
+    public List<String> save(List<String> entity, Runnable body) {
+        body.run();
+        return entity;
+    }
+
+    @Transactional
+    @CachePut(key = "#p0", unless = "#result == null")
+    public Object putUnlessNull(String key) {
+        return null;
+    }
+
+    @Transactional(propagation = Propagation.REQUIRES_NEW)
+    @CachePut(key = "#p0")
+    public Object putInNewTransaction(String key, Object value) {
+        return value;
+    }
+
+    @Transactional
+    @Cacheable(key = "#p0")
+    public Object transactionalGet(String key, Supplier<Object> body) {
+        return body.get();
+    }
+
+    @Transactional(readOnly = true)
+    public void readOnly(Runnable body) {
+        body.run();
+    }
+
+    @Transactional(propagation = Propagation.NESTED)
+    public void nested(Runnable body) {
+        body.run();
+    }
+
+    @Transactional
+    @CacheRemove(cacheName = "prices")
+    public void removeByJsr107(@CacheKey String key, Runnable body) {
+        body.run();
+    }
+
+    @CacheEvict(
+            cacheNames = {"pages", "prices"},
+            key = "#p0")
+    public void evictBoth(String key) {}
+
+    @Cacheable(cacheNames = "pages", key = "#p0")
+    public Object page(String key, Supplier<Object> body) {
+        return body.get();
+    }
+}

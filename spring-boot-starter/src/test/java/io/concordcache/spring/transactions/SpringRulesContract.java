@@ -1,0 +1,249 @@
+package io.concordcache.spring.transactions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.spring.Boot;
+import io.concordcache.transactions.AnnotatedMethods;
+import io.concordcache.transactions.StoreRole;
+import io.concordcache.transactions.TransactionRulesContract;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
+import javax.cache.configuration.MutableConfiguration;
+import javax.cache.event.CacheEntryRemovedListener;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.context.annotation.Configurations;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.cache.Cache;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.jcache.JCacheCacheManager;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** The transaction rules with Spring Boot's defaults, and those for what only Spring has. */
+abstract class SpringRulesContract extends TransactionRulesContract {
+    @Configuration(proxyBeanMethods = false)
+    @EnableCaching(proxyTargetClass = true)
+    static class Defaults {}
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableTransactionManagement(order = 0)
+    static class TransactionsOutside {}
+
+    private final Class<?> configuration;
+    private SpringMethods spring;
+    private JCacheCacheManager caches;
+
+    SpringRulesContract(StoreRole role) {
+        this(role, Defaults.class);
+    }
+
+    SpringRulesContract(StoreRole role, Class<?> configuration) {
+        super(role);
+        this.configuration = configuration;
+    }
+
+    final AnnotationConfigApplicationContext startContext(ConcordCacheManager store, String... properties) {
+        AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+        Stream.of("prices", "pages", "refreshed")
+                .filter(name -> store.getCache(name) == null)
+                .forEach(name -> store.createCache(name, new MutableConfiguration<>()));
+        TestPropertyValues.of(properties).applyTo(context);
+        context.registerBean("concord", ConcordCacheManager.class, () -> store);
+        context.register(Defaults.class, configuration, SpringMethods.class, ObservedTransactionManager.class);
+        context.register(Configurations.getClasses(Boot.autoConfigurations("TransactionAutoConfiguration")));
+        context.refresh();
+        opened.push(context);
+        return context;
+    }
+
+    @Override
+    protected AnnotatedMethods startApplication() {
+        AnnotationConfigApplicationContext context = startContext(manager);
+        caches = context.getBean(JCacheCacheManager.class);
+        spring = context.getBean(SpringMethods.class);
+        return spring;
+    }
+
+    @Override
+    protected Map<String, BiConsumer<String, Runnable>> writers() {
+        Map<String, BiConsumer<String, Runnable>> all = super.writers();
+        all.put("key from the result", spring::evictByResult);
+        all.put(
+                "key from the result, around a transaction",
+                (key, body) -> spring.save(List.of(key), () -> spring.newTransaction(body)));
+        all.put("JSR-107", spring::removeByJsr107);
+        all.put(
+                "direct eviction",
+                (key, body) -> spring.newTransaction(() -> {
+                    prices().evict(key);
+                    body.run();
+                }));
+        return all;
+    }
+
+    private Cache prices() {
+        return caches.getCache("prices");
+    }
+
+    @AfterEach
+    void restoreDefaults() {
+        caches.setTransactionAware(false);
+    }
+
+    @Test
+    public void aDirectPutIsImmediateAndSurvivesTheTransaction() {
+        for (Consumer<Runnable> transaction : List.<Consumer<Runnable>>of(methods::newTransaction, this::rollBack)) {
+            for (Consumer<String> before :
+                    List.<Consumer<String>>of(key -> {}, prices()::evict, key -> prices().clear())) {
+                String key = newKey();
+                transaction.accept(() -> {
+                    before.accept(key);
+                    prices().put(key, 1);
+                    assertThat(read(key)).isEqualTo(1);
+                    assertThat(prices().get(key, Integer.class)).isOne();
+                });
+
+                assertThat(read(key)).isEqualTo(1);
+            }
+        }
+    }
+
+    @Test
+    public void aTransactionAwarePutWaitsForTheCommitAndIsNeverDropped() {
+        caches.setTransactionAware(true);
+        String key = newKey();
+        prices().put(key, "valid");
+        rollBack(() -> prices().put(key, "uncommitted"));
+        methods.newTransaction(() -> {
+            prices().put(key, "revoked");
+            assertThat(read(key)).isEqualTo("valid");
+            elsewhere(() -> methods.newTransaction(() -> prices().put(key, "revoked")));
+        });
+
+        assertThat(read(key)).isEqualTo("revoked");
+    }
+
+    @Test
+    public void aSettingGuardsDirectPuts() {
+        AnnotationConfigApplicationContext guarded = startContext(manager, "concord.annotations.direct-puts=guarded");
+        Cache cache = guarded.getBean(JCacheCacheManager.class).getCache("prices");
+        String key = newKey();
+        cache.put(key, "old");
+        guarded.getBean(SpringMethods.class).newTransaction(() -> {
+            cache.put(key, "new");
+            elsewhere(() -> assertThat(cache.get(key)).isNull());
+        });
+
+        assertThat(read(key)).isEqualTo("new");
+    }
+
+    @Test
+    public void aFailingCallbackAfterTheCommitLeavesNoOldValue() {
+        writers().forEach((name, write) -> {
+            String key = newKey();
+            read(key, "old");
+            assertThatThrownBy(() -> write.accept(
+                            key,
+                            () -> TransactionSynchronizationManager.registerSynchronization(
+                                    new TransactionSynchronization() {
+
+                                        @Override
+                                        public void afterCommit() {
+                                            throw new IllegalStateException("no mail server");
+                                        }
+                                    })))
+                    .hasMessage("no mail server");
+
+            assertThat(List.of(read(key, "new"), read(key))).as(name).containsOnly("new");
+        });
+    }
+
+    @Test
+    public void aResultThatIsReturnedAfterARollbackIsNotCached() {
+        Runnable undo =
+                () -> TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+        List<String> keys = List.of(newKey(), newKey(), newKey());
+        methods.transactionalPut(keys.get(0), "uncommitted", undo);
+        spring.transactionalGet(keys.get(1), () -> {
+            undo.run();
+            return "uncommitted";
+        });
+        methods.newTransaction(() -> spring.nested(() -> {
+            methods.put(keys.get(2), "uncommitted", NOTHING);
+            undo.run();
+        }));
+
+        assertThat(keys).map(this::read).containsOnly(MISS);
+    }
+
+    @Test
+    public void aPutFollowsItsOwnNewTransactionAndItsCondition() {
+        String key = newKey();
+        rollBack(() -> spring.putInNewTransaction(key, "committed"));
+        spring.putUnlessNull(key);
+
+        assertThat(read(key)).isEqualTo("committed");
+    }
+
+    @Test
+    public void aReadOnlyTransactionSharesItsLoadsAtOnce() {
+        String key = newKey();
+        spring.readOnly(() -> {
+            methods.get(key, () -> "loaded");
+            assertThat(read(key)).isEqualTo("loaded");
+        });
+    }
+
+    @Test
+    public void theEvictionsOfOneAnnotationTakeEffectTogether() {
+        String key = newKey();
+        spring.page(key, () -> read(key, "old"));
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        CacheEntryRemovedListener<Object, Object> reader = events -> {
+            if (isFirst.getAndSet(false)) {
+                spring.page(key, () -> read(key, "new"));
+            }
+        };
+        var betweenEvictions =
+                new MutableCacheEntryListenerConfiguration<Object, Object>(() -> reader, null, false, true);
+        manager.getCache("pages").registerCacheEntryListener(betweenEvictions);
+
+        spring.evictBoth(key);
+
+        manager.getCache("pages").deregisterCacheEntryListener(betweenEvictions);
+        assertThat(isFirst).isFalse();
+        assertThat(spring.page(key, () -> read(key, "new"))).isEqualTo("new");
+    }
+
+    @Test
+    public void aWaiterRunsItsOwnMethodAfterAnothersFailure() {
+        String key = newKey();
+        FutureTask<Object> second = new FutureTask<>(() -> methods.getOnce(key, () -> "own"));
+        Thread waiter = new Thread(second);
+
+        assertThatThrownBy(() -> methods.getOnce(key, () -> {
+                    waiter.start();
+                    await().until(() -> Arrays.toString(waiter.getStackTrace()).contains("Visit.enter"));
+                    throw new SecurityException("not for the first caller");
+                }))
+                .isInstanceOf(SecurityException.class);
+
+        assertThat(second).succeedsWithin(Duration.ofSeconds(30)).isEqualTo("own");
+    }
+}

@@ -1,0 +1,92 @@
+package io.concordcache.spring.transactions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.jcache.DeferredInvalidations;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.transactions.StoreRole;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class SpringRulesTest {
+    @Nested
+    class OnASingleNode extends SpringRulesContract {
+        OnASingleNode() {
+            super(StoreRole.SINGLE_NODE);
+        }
+
+        @Test
+        public void aTransactionCommitsInAnOutage() throws IOException {
+            ConcordCachingProvider provider = new ConcordCachingProvider();
+            opened.push(provider);
+            SpringMethods client;
+            try (LocalCluster server = LocalCluster.start(1)) {
+                URI uri = URI.create("concord://" + server.members().get(0).address() + "?operation-timeout=2s");
+                client = startContext(provider.getCacheManager(uri, null).unwrap(ConcordCacheManager.class))
+                        .getBean(SpringMethods.class);
+                client.transactionalEvict("key", NOTHING);
+            }
+            AtomicInteger commits = new AtomicInteger();
+            Runnable write = () -> client.atCommit(commits::incrementAndGet);
+
+            assertThatThrownBy(() -> client.transactionalEvict("key", write))
+                    .matches(DeferredInvalidations::isTransient);
+            assertThatThrownBy(() -> client.transactionalPut("key", "new", write))
+                    .matches(DeferredInvalidations::isTransient);
+            client.newTransaction(() -> {
+                assertThat(List.of(client.get("key", () -> "new"), client.getOnce("key", () -> "new")))
+                        .containsOnly("new");
+                write.run();
+            });
+
+            assertThat(commits).hasValue(3);
+        }
+    }
+
+    @Nested
+    @Tag("slow")
+    class OnAMember extends SpringRulesContract {
+        OnAMember() {
+            super(StoreRole.MEMBER);
+        }
+    }
+
+    @Nested
+    @Tag("slow")
+    class OnAClient extends SpringRulesContract {
+        OnAClient() {
+            super(StoreRole.CLIENT);
+        }
+    }
+
+    @Nested
+    @Tag("slow")
+    class OnShards extends SpringRulesContract {
+        OnShards() {
+            super(StoreRole.PARTITIONED);
+        }
+    }
+
+    @Nested
+    @Tag("slow")
+    class WithoutSoftLocks extends SpringRulesContract {
+        WithoutSoftLocks() {
+            super(StoreRole.LEVEL_2);
+        }
+    }
+
+    @Nested
+    class WithTheTransactionAdviceOutside extends SpringRulesContract {
+        WithTheTransactionAdviceOutside() {
+            super(StoreRole.SINGLE_NODE, TransactionsOutside.class);
+        }
+    }
+}
