@@ -120,6 +120,7 @@
       io.concordcache.jcache.Versioned
       io.concordcache.metrics.ConcordMetrics
       io.concordcache.openfeature.ConcordFeatureProvider
+      io.concordcache.openfeature.MissingAttributes
       io.concordcache.raft.backup.Backup
       io.concordcache.raft.backup.BackupException
       io.concordcache.raft.config.ConfigurationException

@@ -15,6 +15,8 @@ import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
@@ -36,10 +38,13 @@ public final class ConcordFeatureProvider extends EventProvider {
     /** The name of the default flag cache. */
     public static final String DEFAULT_CACHE = "flags";
 
+    private static final System.Logger LOG = System.getLogger(ConcordFeatureProvider.class.getName());
     private static final String STALE = "STALE";
 
     private final CacheManager manager;
     private final String cacheName;
+    private final MissingAttributes missingAttributes;
+    private final Set<String> warnedFlags = ConcurrentHashMap.newKeySet();
     private volatile @Nullable FlagCache open;
 
     /** Creates a provider for the cache {@value #DEFAULT_CACHE}. */
@@ -55,6 +60,16 @@ public final class ConcordFeatureProvider extends EventProvider {
      * @param cacheName not null
      */
     public ConcordFeatureProvider(CacheManager manager, String cacheName) {
+        this(manager, cacheName, MissingAttributes.FLAGD);
+    }
+
+    /**
+     * Like {@link #ConcordFeatureProvider(CacheManager, String)}, with the rule for attributes that a context lacks.
+     *
+     * @param missingAttributes not null
+     */
+    public ConcordFeatureProvider(CacheManager manager, String cacheName, MissingAttributes missingAttributes) {
+        this.missingAttributes = Objects.requireNonNull(missingAttributes, "the rule for missing attributes is null");
         this.manager = Objects.requireNonNull(manager, "the cache manager is null");
         this.cacheName = Objects.requireNonNull(cacheName, "the name of the cache is null");
     }
@@ -153,7 +168,7 @@ public final class ConcordFeatureProvider extends EventProvider {
                         "there is no flag '" + key + "' in cache '" + cacheName + "'",
                         defaultValue);
             }
-            Flag.Resolved resolved = flag.resolve(context);
+            Flag.Resolved resolved = resolve(key, flag, context);
             Object found = resolved.value();
             T value = found == null ? defaultValue : as.apply(found);
             if (value == null) {
@@ -168,6 +183,35 @@ public final class ConcordFeatureProvider extends EventProvider {
             return failed(e.getErrorCode(), String.valueOf(e.getMessage()), defaultValue);
         } catch (CacheException | IllegalStateException e) {
             return failed(ErrorCode.GENERAL, "the flag cannot be read: " + e.getMessage(), defaultValue);
+        }
+    }
+
+    /** Warns once for each flag whose value depends on flagd's rule for missing attributes. */
+    private Flag.Resolved resolve(String key, Flag flag, @Nullable EvaluationContext context) {
+        Evaluation evaluation = new Evaluation(context, missingAttributes);
+        Flag.Resolved resolved = flag.resolve(evaluation);
+        if (evaluation.hasDiverged()
+                && !evaluation.isStrict()
+                && !warnedFlags.contains(key)
+                && !Objects.equals(resolved.value(), strictValue(flag, context))
+                && warnedFlags.add(key)) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Flag '" + key + "' selected the variant '" + resolved.variant()
+                            + "' only because the context lacks"
+                            + " an attribute that its rule compares. Give the attribute a default, as in {\"var\": [\"age\", 99]},"
+                            + " or create the provider with MissingAttributes.STRICT");
+        }
+        return resolved;
+    }
+
+    /** Returns null where the caller would get its own default. */
+    private static @Nullable Object strictValue(Flag flag, @Nullable EvaluationContext context) {
+        try {
+            return flag.resolve(new Evaluation(context, MissingAttributes.STRICT))
+                    .value();
+        } catch (OpenFeatureError e) {
+            return null;
         }
     }
 

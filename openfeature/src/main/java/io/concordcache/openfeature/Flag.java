@@ -7,7 +7,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
-import dev.openfeature.sdk.EvaluationContext;
 import dev.openfeature.sdk.ImmutableMetadata;
 import dev.openfeature.sdk.ImmutableStructure;
 import dev.openfeature.sdk.Reason;
@@ -176,7 +175,7 @@ record Flag(
                         : value instanceof String ? "a string" : "an object or a list";
     }
 
-    Resolved resolve(@Nullable EvaluationContext context) {
+    Resolved resolve(Evaluation context) {
         if (disabled) {
             return new Resolved(null, null, Reason.DISABLED);
         }

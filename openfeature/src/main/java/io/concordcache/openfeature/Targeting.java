@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import dev.openfeature.sdk.EvaluationContext;
 import dev.openfeature.sdk.Value;
 import dev.openfeature.sdk.exceptions.ParseError;
+import dev.openfeature.sdk.exceptions.TargetingKeyMissingError;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ final class Targeting {
     /** Evaluates to null for an attribute that the context lacks. */
     private interface Expression {
         @Nullable
-        Object evaluate(@Nullable EvaluationContext context);
+        Object evaluate(Evaluation context);
     }
 
     private final Expression rule;
@@ -42,7 +43,7 @@ final class Targeting {
 
     /** Returns the selected variant, or null if the rule selects none. */
     @Nullable
-    String variant(@Nullable EvaluationContext context) {
+    String variant(Evaluation context) {
         Object result = rule.evaluate(context);
         return result == null ? null : Operands.text(result);
     }
@@ -77,7 +78,7 @@ final class Targeting {
                 : List.of(expression(flag, json));
     }
 
-    private static List<@Nullable Object> values(List<Expression> all, @Nullable EvaluationContext context) {
+    private static List<@Nullable Object> values(List<Expression> all, Evaluation context) {
         List<@Nullable Object> values = new ArrayList<>();
         all.forEach(each -> values.add(each.evaluate(context)));
         return values;
@@ -91,10 +92,10 @@ final class Targeting {
             case "!!" -> context -> Operands.isTruthy(argument(arguments, 0, context));
             case "and" -> firstOrLast(arguments, value -> !Operands.isTruthy(value));
             case "or" -> firstOrLast(arguments, Operands::isTruthy);
-            case "==" -> chain(arguments, Operands::looselyEqual);
-            case "!=" -> chain(arguments, (left, right) -> !Operands.looselyEqual(left, right));
-            case "===" -> chain(arguments, Operands::strictlyEqual);
-            case "!==" -> chain(arguments, (left, right) -> !Operands.strictlyEqual(left, right));
+            case "==" -> chain(arguments, Operands::looselyEqual, Operands::strictlyEqual);
+            case "!=" -> chain(arguments, (left, right) -> !Operands.looselyEqual(left, right), Targeting::differ);
+            case "===" -> chain(arguments, Operands::strictlyEqual, Operands::strictlyEqual);
+            case "!==" -> chain(arguments, Targeting::differ, Targeting::differ);
             case "<" -> order(arguments, sign -> sign < 0);
             case "<=" -> order(arguments, sign -> sign <= 0);
             case ">" -> order(arguments, sign -> sign > 0);
@@ -113,8 +114,7 @@ final class Targeting {
         };
     }
 
-    private static @Nullable Object argument(
-            List<Expression> arguments, int index, @Nullable EvaluationContext context) {
+    private static @Nullable Object argument(List<Expression> arguments, int index, Evaluation context) {
         return index < arguments.size() ? arguments.get(index).evaluate(context) : null;
     }
 
@@ -124,7 +124,7 @@ final class Targeting {
             Object found = switch (path) {
                 case "$flagd.flagKey" -> flag;
                 case "$flagd.timestamp" -> Instant.now().getEpochSecond();
-                default -> context == null ? null : attribute(context, path);
+                default -> attribute(context.attributes(), path);
             };
             return found == null ? argument(arguments, 1, context) : found;
         };
@@ -160,7 +160,7 @@ final class Targeting {
     }
 
     /** Evaluates {@code if}: pairs of condition and value, then an optional else value. */
-    private static @Nullable Object choose(List<Expression> arguments, @Nullable EvaluationContext context) {
+    private static @Nullable Object choose(List<Expression> arguments, Evaluation context) {
         int i = 0;
         while (i + 1 < arguments.size()) {
             if (Operands.isTruthy(arguments.get(i).evaluate(context))) {
@@ -185,13 +185,28 @@ final class Targeting {
         };
     }
 
-    /** Compares each operand with the next, so that three of them express a range. */
-    private static Expression chain(List<Expression> arguments, BiPredicate<@Nullable Object, @Nullable Object> holds) {
+    private static boolean differ(@Nullable Object left, @Nullable Object right) {
+        return !Operands.strictlyEqual(left, right);
+    }
+
+    /**
+     * Compares each operand with the next, so that three of them express a range.
+     *
+     * @param holdsStrictly the strict comparison, for a pair with a missing operand
+     */
+    private static Expression chain(
+            List<Expression> arguments,
+            BiPredicate<@Nullable Object, @Nullable Object> holds,
+            BiPredicate<@Nullable Object, @Nullable Object> holdsStrictly) {
         return context -> {
             Object left = argument(arguments, 0, context);
             for (int i = 1; i < Math.max(2, arguments.size()); i++) {
                 Object right = argument(arguments, i, context);
-                if (!holds.test(left, right)) {
+                boolean result = holds.test(left, right);
+                if ((left == null || right == null) && result != holdsStrictly.test(left, right) && context.diverge()) {
+                    result = !result;
+                }
+                if (!result) {
                     return false;
                 }
                 left = right;
@@ -201,14 +216,18 @@ final class Targeting {
     }
 
     private static Expression order(List<Expression> arguments, IntPredicate expected) {
-        return chain(arguments, (left, right) -> Operands.areOrdered(left, right, expected));
+        return chain(arguments, (left, right) -> Operands.areOrdered(left, right, expected), (left, right) -> false);
     }
 
     private static Expression texts(List<Expression> arguments, BiPredicate<String, String> holds) {
-        return context -> argument(arguments, 0, context) instanceof String whole
-                        && argument(arguments, 1, context) instanceof String part
-                ? (Object) holds.test(whole, part)
-                : null;
+        return context -> {
+            Object left = argument(arguments, 0, context);
+            Object right = argument(arguments, 1, context);
+            if (left instanceof String whole && right instanceof String part) {
+                return holds.test(whole, part);
+            }
+            return (left == null || right == null) && context.diverge() ? (Object) false : null;
+        };
     }
 
     private static Expression versions(String flag, List<Expression> arguments) {
@@ -243,7 +262,12 @@ final class Targeting {
         List<Bucket> buckets =
                 definitions.stream().map(each -> bucket(flag, each)).toList();
         return context -> {
-            Object subject = by != null ? by.evaluate(context) : context == null ? null : context.getTargetingKey();
+            Object subject =
+                    by != null ? by.evaluate(context) : context.attributes().getTargetingKey();
+            if (subject == null && context.isStrict()) {
+                throw new TargetingKeyMissingError(
+                        "flag '" + flag + "' is fractional, and the context has no targeting key");
+            }
             return subject == null ? null : select(buckets, mixed((flag + subject).hashCode()), context);
         };
     }
@@ -269,7 +293,7 @@ final class Targeting {
     }
 
     /** A negative computed weight is treated as 0; one that is not a 32-bit integer selects nothing. */
-    private static @Nullable Object select(List<Bucket> buckets, int hash, @Nullable EvaluationContext context) {
+    private static @Nullable Object select(List<Bucket> buckets, int hash, Evaluation context) {
         long[] weights = new long[buckets.size()];
         long total = 0;
         for (int i = 0; i < weights.length; i++) {

@@ -45,7 +45,8 @@ class FlagdComparisonTest {
         Value attributes = (Value) Flag.value(recorded.get("context"));
         try {
             String variant = Targeting.parse("flag", recorded.get("targeting"))
-                    .variant(new ImmutableContext(attributes.asStructure().asMap()));
+                    .variant(new Evaluation(
+                            new ImmutableContext(attributes.asStructure().asMap()), MissingAttributes.FLAGD));
             return variant == null ? "DEFAULT default" : "TARGETING_MATCH " + variant;
         } catch (OpenFeatureError | UnsupportedOperationException e) {
             return e.toString();
