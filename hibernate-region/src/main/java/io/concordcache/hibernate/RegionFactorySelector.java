@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.config.ApplicationProperties;
 import io.concordcache.hibernate.config.RegionSettings;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegionFactorySelector implements ServiceContributor {
     private static final String FACTORY = "hibernate.cache.region.factory_class";
+    private static final String SECOND_LEVEL_CACHE = "hibernate.cache.use_second_level_cache";
     private static final String NO_CACHE = "org.hibernate.cache.internal.NoCachingRegionFactory";
     private static final String JCACHE_PROVIDER = "hibernate.javax.cache.provider";
     private static final String JCACHE_MANAGER = "hibernate.javax.cache.cache_manager";
@@ -42,7 +44,6 @@ public final class RegionFactorySelector implements ServiceContributor {
     public void contribute(StandardServiceRegistryBuilder builder) {
         Map<String, Object> settings = builder.getSettings();
         ServiceRegistry services = builder.getBootstrapServiceRegistry();
-        Object factory = settings.get(FACTORY);
         StrategySelector strategies = services.requireService(StrategySelector.class);
         // Another builder on the same bootstrap registry may have unregistered the names.
         new ConcordStrategies()
@@ -50,6 +51,12 @@ public final class RegionFactorySelector implements ServiceContributor {
                 .forEach(each -> each.getSelectorNames()
                         .forEach(name -> strategies.registerStrategyImplementor(
                                 RegionFactory.class, name, ConcordRegionFactory.class)));
+        if (lacksStore(settings, services)) {
+            services.requireService(ClassLoaderService.class)
+                    .loadJavaServices(ApplicationProperties.class)
+                    .forEach(application -> application.addTo(settings));
+        }
+        Object factory = settings.get(FACTORY);
         if (factory == null) {
             factory = select(settings, services);
             if (ConcordRegionFactory.class.getName().equals(factory)
@@ -68,16 +75,34 @@ public final class RegionFactorySelector implements ServiceContributor {
         }
     }
 
+    /** Returns whether the session factory names no store, has no other cache, and has not disabled caching. */
+    private static boolean lacksStore(Map<String, Object> settings, ServiceRegistry services) {
+        if (namesStore(settings) || "false".equalsIgnoreCase(String.valueOf(settings.get(SECOND_LEVEL_CACHE)))) {
+            return false;
+        }
+        Object named = settings.get(FACTORY);
+        if (named != null) {
+            return List.of("concord", ConcordRegionFactory.class.getName(), ConcordRegionFactory.class)
+                    .contains(named);
+        }
+        String selected = select(settings, services);
+        return selected == null || selected.equals(NO_CACHE);
+    }
+
+    private static boolean namesStore(Map<String, Object> settings) {
+        return settings.get(RegionSettings.PREFIX + "uri") != null
+                || settings.get(RegionSettings.PREFIX + "store") != null;
+    }
+
     /** Hibernate then refuses to start without a factory. */
     private static boolean requestsCache(Map<String, Object> settings) {
-        return Stream.of("hibernate.cache.use_second_level_cache", "hibernate.cache.use_query_cache")
+        return Stream.of(SECOND_LEVEL_CACHE, "hibernate.cache.use_query_cache")
                 .anyMatch(key -> Boolean.parseBoolean(String.valueOf(settings.get(key))));
     }
 
     /** Returns the class name of the factory, or null to leave the choice to Hibernate. */
     private static @Nullable String select(Map<String, Object> settings, ServiceRegistry services) {
-        if (settings.get(RegionSettings.PREFIX + "uri") != null
-                || settings.get(RegionSettings.PREFIX + "store") != null) {
+        if (namesStore(settings)) {
             return ConcordRegionFactory.class.getName();
         }
         List<String> others =

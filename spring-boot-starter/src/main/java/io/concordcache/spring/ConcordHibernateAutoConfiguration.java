@@ -1,14 +1,16 @@
 package io.concordcache.spring;
 
 import io.concordcache.hibernate.ConcordRegionFactory;
+import io.concordcache.hibernate.config.ApplicationProperties;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.config.ConcordSettings;
 import java.util.Locale;
-import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -28,14 +30,14 @@ public class ConcordHibernateAutoConfiguration {
     /** For Spring. */
     public ConcordHibernateAutoConfiguration() {}
 
-    /** Customizes Hibernate's properties. Spring Boot 3 and 4 have this interface in different packages. */
-    @FunctionalInterface
-    interface PropertiesCustomizer {
-        void customize(Map<String, Object> properties);
+    /** Registers a context that {@code SpringApplication} did not start. */
+    @Bean
+    static BeanFactoryPostProcessor concordHibernateContext(ConfigurableApplicationContext context) {
+        return factory -> new HibernateContexts().initialize(context);
     }
 
-    @Bean
-    PropertiesCustomizer concordHibernateCache(
+    @Bean(HibernateContexts.CUSTOMIZER)
+    ApplicationProperties concordHibernateCache(
             Environment environment,
             ObjectProvider<ConcordCacheManager> managers,
             ObjectProvider<ConcordSettings> settings) {
@@ -64,8 +66,8 @@ public class ConcordHibernateAutoConfiguration {
     static class Boot3 {
         @Bean
         org.springframework.boot.autoconfigure.orm.jpa.HibernatePropertiesCustomizer concordHibernateCustomizer(
-                PropertiesCustomizer cache) {
-            return cache::customize;
+                ApplicationProperties cache) {
+            return cache::addTo;
         }
     }
 
@@ -75,8 +77,8 @@ public class ConcordHibernateAutoConfiguration {
     static class Boot4 {
         @Bean
         org.springframework.boot.hibernate.autoconfigure.HibernatePropertiesCustomizer concordHibernateCustomizer(
-                PropertiesCustomizer cache) {
-            return cache::customize;
+                ApplicationProperties cache) {
+            return cache::addTo;
         }
     }
 }

@@ -146,7 +146,7 @@ class HibernateTest {
         }
     }
 
-    private static Statistics readTwice(EntityManagerFactory factory) {
+    static Statistics readTwice(EntityManagerFactory factory) {
         inTransaction(factory, manager -> {
             Country country = new Country();
             country.code = "fr";
