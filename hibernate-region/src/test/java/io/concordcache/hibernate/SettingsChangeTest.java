@@ -68,6 +68,13 @@ class SettingsChangeTest {
     }
 
     @Test
+    void aBoundForAllRegionsDoesNotReplaceOneForThisRegion() {
+        start(Map.of(RegionSettings.PREFIX + REGION + ".max-entries", "5000"));
+        start(Map.of(MAX_ENTRIES, "500"));
+        assertThat(region().definition().maxEntries()).isEqualTo(5000);
+    }
+
+    @Test
     void logsTheChangeAndItsOrigin() {
         start(Map.of(MAX_ENTRIES, "10"));
         try (LogLines log = new LogLines("io.concordcache")) {

@@ -23,8 +23,8 @@ public final class CacheHandle<K, V> {
 
     private volatile @Nullable ConcordCache<K, V> current;
 
-    /** The configuration of the cache when it was first opened, possibly by other code. Guarded by this. */
-    private @Nullable Configuration<K, V> first;
+    /** Supplies the configuration of the cache when it was first opened, possibly by other code. Guarded by this. */
+    private @Nullable Supplier<Configuration<K, V>> first;
 
     /**
      * Creates a handle. Does not block or access the store.
@@ -101,7 +101,9 @@ public final class CacheHandle<K, V> {
         }
         ConcordCache<K, V> opened = find().unwrap(ConcordCache.class);
         if (first == null) {
-            first = opened.getConfiguration(ConcordConfiguration.class);
+            ConcordConfiguration<K, V> found = opened.getConfiguration(ConcordConfiguration.class);
+            ConcordCacheManager owner = opened.getCacheManager().unwrap(ConcordCacheManager.class);
+            first = owner.expiresByCode(name) ? () -> found : () -> owner.withoutInheritedExpiry(name, found);
         }
         onOpen.accept(opened);
         current = opened;
@@ -115,7 +117,7 @@ public final class CacheHandle<K, V> {
             return open;
         }
         try {
-            return manager.createCache(name, first == null ? configuration.get() : first);
+            return manager.createCache(name, first == null ? configuration.get() : first.get());
         } catch (CacheUnavailableException | CacheOutcomeUnknownException e) {
             throw e;
         } catch (CacheException e) {

@@ -48,6 +48,7 @@ import javax.cache.configuration.Configuration;
 import javax.cache.configuration.FactoryBuilder;
 import javax.cache.configuration.MutableConfiguration;
 import javax.cache.expiry.Duration;
+import javax.cache.expiry.EternalExpiryPolicy;
 import javax.cache.expiry.ExpiryPolicy;
 import javax.cache.expiry.ModifiedExpiryPolicy;
 import javax.cache.spi.CachingProvider;
@@ -75,6 +76,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private final ManagerCleanup cleanup;
     private final Map<String, CacheComponents<?, ?>> caches = new ConcurrentHashMap<>();
     private final Set<String> everOpened = ConcurrentHashMap.newKeySet();
+    private final Set<String> expiringByCode = ConcurrentHashMap.newKeySet();
     private final Map<String, Set<Type>> declaredTypes = new ConcurrentHashMap<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final DeferredInvalidations deferred = new DeferredInvalidations(this);
@@ -235,7 +237,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
      * Creates a cache, or opens the existing cache of this name in the store.
      *
      * <p>Changes to the bounds and expiry in this node's configuration and settings are applied to an existing cache,
-     * for all its users.
+     * for all its users. Defaults and patterns do not replace what others have set for this cache.
      *
      * @throws CacheException if this manager already has a cache of this name open; if the existing cache has different
      *     types; or if a factory of the configuration fails, in which case its exception is the cause and nothing was
@@ -273,6 +275,11 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
                 CacheCreator creation = creator(cacheName);
                 CacheInfo info = translatingFailures(cacheName, () -> creation.create(request));
                 ConcordCache<K, V> cache = cache(info, complete, objects);
+                if (byCode.isEternal()) {
+                    expiringByCode.remove(cacheName);
+                } else {
+                    expiringByCode.add(cacheName);
+                }
                 register(cache.open(), info);
                 factory.done();
                 return cache;
@@ -290,6 +297,25 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
 
     List<CacheComponents<?, ?>> openCaches() {
         return List.copyOf(caches.values());
+    }
+
+    /** Returns whether the cache was last opened with an expiry policy from the application's code. */
+    boolean expiresByCode(String cacheName) {
+        return expiringByCode.contains(cacheName);
+    }
+
+    /**
+     * Returns the configuration for reopening a cache whose expiry came from the settings or the store. That expiry would
+     * count as the application's code, so it is kept only if neither supplies it again. May block.
+     */
+    <K, V> ConcordConfiguration<K, V> withoutInheritedExpiry(String cacheName, ConcordConfiguration<K, V> earlier) {
+        ConcordConfiguration<K, V> plain = earlier.withExpiryPolicy(EternalExpiryPolicy.factoryOf());
+        boolean isFromSettings = withTtlFromSettings(plain, settings.cacheSettings(cacheName))
+                .getExpiryPolicyFactory()
+                .equals(earlier.getExpiryPolicyFactory());
+        return isFromSettings || translatingFailures(cacheName, () -> store().cache(cacheName) != null)
+                ? plain
+                : earlier;
     }
 
     /** Returns true on the first call for each name. */
@@ -404,6 +430,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
                 return null;
             }
             ConcordCache<?, ?> cache = cache(info);
+            expiringByCode.remove(cacheName);
             register(cache.open(), info);
             return cache;
         }

@@ -68,13 +68,16 @@ final class DefinitionTranslator {
             }
         }
         // Adds the partitioning; the other values already have the higher precedence.
-        return new DefinitionRequest(CacheResolver.merge(definition, ofSettings), true, newlyEffective);
+        return new DefinitionRequest(
+                CacheResolver.requestedBy(settings, CacheResolver.merge(definition, ofSettings)), true, newlyEffective);
     }
 
     /** For a cache that is opened without a configuration. */
     static DefinitionRequest request(String cacheName, ConcordSettings settings) {
         return new DefinitionRequest(
-                CacheResolver.specifiedBy(Source.APPLICATION, settings, cacheName), false, Set.of());
+                CacheResolver.requestedBy(settings, CacheResolver.specifiedBy(Source.APPLICATION, settings, cacheName)),
+                false,
+                Set.of());
     }
 
     /** @throws CacheException if the existing cache has different types, which cannot be changed */

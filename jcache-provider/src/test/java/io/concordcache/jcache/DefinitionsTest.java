@@ -147,4 +147,41 @@ class DefinitionsTest extends JCacheFixture {
                 .hasMessageNotContaining("max-entries");
         assertThat(before.isClosed()).isFalse();
     }
+
+    @Test
+    void aDefaultThatYieldsToANamedSettingIsLogged() {
+        opened("caches." + name + ".time-to-live", "2m");
+        try (LogLines log = new LogLines("io.concordcache")) {
+            assertThat(life(opened(TIME_TO_LIVE, "24h"), "a")).isLessThanOrEqualTo(Duration.ofMinutes(2));
+            assertThat(log.all()).anyMatch(line -> line.contains("does not apply time-to-live 2m -> 24h"));
+        }
+    }
+
+    @Test
+    void aHandleDoesNotTurnADefaultIntoCode() {
+        CacheManager manager = node(TIME_TO_LIVE, "30m");
+        CacheHandle<String, Integer> handle = new CacheHandle<>(manager, name, () -> types().build());
+        manager.destroyCache(handle.get().getName());
+        assertThat(life(handle.get(), "a")).isBetween(Duration.ofMinutes(29), Duration.ofMinutes(30));
+        opened(TIME_TO_LIVE, "20m");
+        await().atMost(PATIENCE).until(() -> life(handle.get(), "a").toMinutes() <= 20);
+
+        opened("caches." + name + ".time-to-live", "2m");
+        handle.get().close();
+        assertThat(life(handle.get(), "a")).isLessThanOrEqualTo(Duration.ofMinutes(2));
+    }
+
+    @Test
+    void aHandleUsesAnInheritedTtlOnlyToRecreateTheCache() {
+        opened(TIME_TO_LIVE, "30m");
+        CacheManager reader = node(MAX_ENTRIES, "10");
+        CacheHandle<String, Integer> handle =
+                new CacheHandle<>(reader, reader.getCache(name).getName(), () -> types().build());
+        handle.get().close();
+        opened(TIME_TO_LIVE, "2m");
+        assertThat(life(handle.get(), "a")).isLessThanOrEqualTo(Duration.ofMinutes(2));
+
+        reader.destroyCache(name);
+        assertThat(life(handle.get(), "a")).isLessThanOrEqualTo(Duration.ofMinutes(30));
+    }
 }

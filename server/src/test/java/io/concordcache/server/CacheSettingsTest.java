@@ -187,6 +187,17 @@ class CacheSettingsTest {
     }
 
     @Test
+    void aCreatorsDefaultsDoNotOverrideAnOperator() {
+        run("cache create created --max-entries 1000000");
+        createAsPreviousRelease("altered");
+        run("cache alter altered --max-entries 1000000");
+        for (String name : new String[] {"created", "altered"}) {
+            application("&caches.default.max-entries=500").createCache(name, new MutableConfiguration<>());
+            assertThat(server.cache(name).definition().maxEntries()).isEqualTo(1_000_000);
+        }
+    }
+
+    @Test
     void defaultsLeaveSessionsAndRegionsAlone() {
         CacheDefinition sessions = CacheDefinition.named("spring-sessions");
         server.execute(new Command.CreateCache(sessions));

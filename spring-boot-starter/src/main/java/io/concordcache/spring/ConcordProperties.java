@@ -90,7 +90,9 @@ final class ConcordProperties {
         customizer.accept(found);
         return new SettingsLoader(Map.of(), Map.of())
                 .load(file(), loader, found)
-                .withNewlyEffective(newlyEffective);
+                .withNewlyEffective(newlyEffective)
+                .withApplication(
+                        binder.bind("spring.application.name", String.class).orElse(""));
     }
 
     /** The cache settings among the environment variables, by the names of the variables. */

@@ -48,7 +48,7 @@ public record RegionConfiguration(DefinitionRequest request, long nearEntries, L
         CacheSettings.Near near = store.cacheSettings(cacheName, alias).near();
         Long nearEntries = hibernate.nearEntries(qualified, name, kind);
         return new RegionConfiguration(
-                onHomeShard(new DefinitionRequest(definition, false, Set.of())),
+                onHomeShard(new DefinitionRequest(CacheResolver.requestedBy(store, definition), false, Set.of())),
                 nearEntries != null ? nearEntries : near.on() ? near.maxEntries() : 0,
                 CacheResolver.specificKeys(store, cacheName, alias).stream()
                         .filter(key -> !isNearCacheKey(key) && (isTimestamps || !isSharedKey(key)))

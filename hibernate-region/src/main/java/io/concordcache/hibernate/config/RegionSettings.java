@@ -346,9 +346,13 @@ public record RegionSettings(
                 new TreeMap<>(Map.of("kind", "hibernate")));
         for (CacheProperty property : CacheProperty.values()) {
             String key = isTimestamps ? null : keyOf(qualified, name, kind, property.key());
-            definition = key == null
-                    ? Source.DEFAULT.mark(property, definition)
-                    : Source.HIBERNATE.mark(property, definition, PREFIX + key);
+            if (key == null) {
+                definition = Source.DEFAULT.mark(property, definition);
+            } else if (key.equals(property.key()) || key.equals(kind.settingName() + "." + property.key())) {
+                definition = Source.HIBERNATE.mark(property, definition, PREFIX + key);
+            } else {
+                definition = Source.HIBERNATE.markByName(property, definition, PREFIX + key);
+            }
         }
         return definition;
     }

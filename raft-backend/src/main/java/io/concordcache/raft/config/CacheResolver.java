@@ -1,5 +1,6 @@
 package io.concordcache.raft.config;
 
+import io.concordcache.raft.access.Glob;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Expiry;
@@ -46,6 +47,11 @@ public final class CacheResolver {
         /** As {@link #mark(CacheProperty, CacheDefinition)}, with the name of the setting. */
         public CacheDefinition mark(CacheProperty property, CacheDefinition definition, String setting) {
             return property.withOrigin(definition, describe(setting));
+        }
+
+        /** As {@link #mark(CacheProperty, CacheDefinition, String)}, for a setting that names this one cache. */
+        public CacheDefinition markByName(CacheProperty property, CacheDefinition definition, String setting) {
+            return property.withOrigin(definition, OriginTags.byName(describe(setting)));
         }
 
         String describe(String setting) {
@@ -98,9 +104,27 @@ public final class CacheResolver {
         if (setting == null) {
             return Source.DEFAULT.origin;
         }
-        boolean isDefault =
-                source == Source.APPLICATION && setting.key().equals(key(SettingTable.DEFAULT_CACHE, property));
-        return (isDefault ? Source.APPLICATION_DEFAULT : source).origin + " (" + setting.origin() + ")";
+        String place = setting.origin().toString();
+        if (source != Source.APPLICATION || setting.key().indexOf(Glob.ANY) >= 0) {
+            return source.describe(place);
+        }
+        return setting.key().equals(key(SettingTable.DEFAULT_CACHE, property))
+                ? Source.APPLICATION_DEFAULT.describe(place)
+                : OriginTags.byName(source.describe(place));
+    }
+
+    /** Records the application's name, if it has one, in the origins of the values that it specifies. */
+    public static CacheDefinition requestedBy(ConcordSettings settings, CacheDefinition wanted) {
+        String application = settings.application();
+        if (application.isEmpty()) {
+            return wanted;
+        }
+        CacheDefinition tagged = wanted;
+        for (CacheProperty property : specified(wanted)) {
+            String origin = Objects.requireNonNull(property.origin(wanted));
+            tagged = property.withOrigin(tagged, OriginTags.setBy(origin, application));
+        }
+        return tagged;
     }
 
     /** Returns the setting that decides the property, or null if the built-in default applies. */
@@ -171,7 +195,9 @@ public final class CacheResolver {
             Source before = Source.of(property, last);
             boolean isAltered = !property.isSame(last, inForce);
             boolean replaces;
-            if (source == Source.HIBERNATE || (request.isOwner() && source != Source.SERVER)) {
+            if (isGeneral(property, wanted) && isProtected(property, last, inForce, wanted)) {
+                replaces = false;
+            } else if (source == Source.HIBERNATE || (request.isOwner() && source != Source.SERVER)) {
                 boolean isUpgrade = before == null && request.newlyEffective().contains(property);
                 replaces = !isUpgrade || (!isAltered && !evicts(property, last, wanted));
             } else if (before == null) {
@@ -184,6 +210,31 @@ public final class CacheResolver {
             }
         }
         return next;
+    }
+
+    /** Returns whether an application specifies the value for many caches, by a default or a pattern. */
+    static boolean isGeneral(CacheProperty property, CacheDefinition wanted) {
+        return switch (Source.ofWanted(property, wanted)) {
+            case APPLICATION_DEFAULT, APPLICATION, HIBERNATE -> !OriginTags.isByName(property.origin(wanted));
+            case DEFAULT, SERVER, COMMAND, CODE -> false;
+        };
+    }
+
+    /** Returns whether a general setting must leave the value alone, because someone else may have chosen it. */
+    private static boolean isProtected(
+            CacheProperty property, CacheDefinition last, CacheDefinition inForce, CacheDefinition wanted) {
+        String author = OriginTags.application(property.origin(last));
+        if (author != null && author.equals(OriginTags.application(property.origin(wanted)))) {
+            return false;
+        }
+        Source source = Source.ofWanted(property, wanted);
+        Source before = Source.ofWanted(property, last);
+        boolean isAltered = !property.isSame(last, inForce) || ALTERED.equals(property.origin(inForce));
+        if (before != source) {
+            return isAltered || before.compareTo(source) > 0;
+        }
+        // Without an author, a value from the same kind of setting counts as this application's earlier one.
+        return author != null || !isGeneral(property, last) || (isAltered && source == Source.APPLICATION_DEFAULT);
     }
 
     /** Returns the specified properties whose effective value differs and has no recorded origin. */

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxDepth {@code serialization.max-depth}
  * @param effective the effective values with their origins: all of the node and the default layer, and those that are
  *     set in other layers
+ * @param application the name that all instances of the application share; empty if unknown
  */
 public record ConcordSettings(
         StoreSettings node,
@@ -36,7 +37,8 @@ public record ConcordSettings(
         FilterMode serializationFilter,
         SingleNodeFilterMode singleNodeFilter,
         int maxDepth,
-        List<EffectiveSetting> effective) {
+        List<EffectiveSetting> effective,
+        String application) {
 
     public ConcordSettings {
         caches = List.copyOf(caches);
@@ -136,7 +138,13 @@ public record ConcordSettings(
                         : each)
                 .toList();
         return new ConcordSettings(
-                node, caches, serializationAllow, serializationFilter, singleNodeFilter, maxDepth, marked);
+                node, caches, serializationAllow, serializationFilter, singleNodeFilter, maxDepth, marked, application);
+    }
+
+    /** Returns a copy with this {@link #application}. */
+    public ConcordSettings withApplication(String name) {
+        return new ConcordSettings(
+                node, caches, serializationAllow, serializationFilter, singleNodeFilter, maxDepth, effective, name);
     }
 
     /**

@@ -19,7 +19,8 @@ import org.slf4j.Logger;
  * to a store.
  *
  * @param definition for a cache that does not exist yet, with the origin of each value
- * @param isOwner whether the node knows the application's code, and so may replace a value of any source
+ * @param isOwner whether the node knows the application's code, so that its code and its settings for this cache
+ *     replace a value of any source
  * @param newlyEffective the values from settings that release 0.2.0 ignored; they never lower a bound of a cache that it created
  */
 public record DefinitionRequest(CacheDefinition definition, boolean isOwner, Set<CacheProperty> newlyEffective) {
@@ -127,11 +128,14 @@ public record DefinitionRequest(CacheDefinition definition, boolean isOwner, Set
         for (CacheProperty property : CacheResolver.specified(definition)) {
             if (!property.isSame(definition, inForce)) {
                 LOG.info(
-                        "Cache '{}' does not apply {} from {}: the current value, from {}, takes precedence",
+                        "Cache '{}' does not apply {} from {}: the current value, from {}, takes precedence{}",
                         inForce.name(),
                         Definitions.differences(inForce, property.copy(definition, inForce)),
                         property.origin(definition),
-                        Objects.requireNonNullElse(property.origin(inForce), CacheResolver.ALTERED));
+                        Objects.requireNonNullElse(property.origin(inForce), CacheResolver.ALTERED),
+                        CacheResolver.isGeneral(property, definition)
+                                ? ". To change it, configure the cache by name or run 'concord cache alter'"
+                                : "");
             }
         }
     }

@@ -79,7 +79,8 @@ final class SettingsAssembler {
                 required(SettingTable.CLASS_FILTER),
                 required(SettingTable.SINGLE_NODE_FILTER),
                 Math.toIntExact(required(SettingTable.MAX_DEPTH)),
-                effective(caches));
+                effective(caches),
+                "");
     }
 
     /** Names and paths keep a no-break space, since stored data may depend on it. */
