@@ -179,6 +179,11 @@ final class CacheResultHandler<A extends Annotation> {
         }
 
         @Override
+        public boolean hasBegun() {
+            return !loads.isEmpty();
+        }
+
+        @Override
         public boolean isCurrent() {
             return !loads.isEmpty() && loads.stream().allMatch(GuardedLoad::isShareable);
         }

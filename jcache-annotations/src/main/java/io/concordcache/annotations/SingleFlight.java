@@ -77,6 +77,9 @@ final class SingleFlight {
 
         /** Returns whether the uncached result of {@link #compute} is still current. May block. */
         boolean isCurrent();
+
+        /** Returns whether {@link #compute} has begun. */
+        boolean hasBegun();
     }
 
     /**
@@ -173,9 +176,15 @@ final class SingleFlight {
         Flight mine = new Flight(search);
         Flight other = flights.putIfAbsent(place, mine);
         if (other != null) {
-            return other.isMine() || waits >= MAX_WAITS
-                    ? stage(search::compute)
-                    : follow(place, other, once, search, waits);
+            if (other.isMine() || waits >= MAX_WAITS) {
+                return stage(search::compute);
+            }
+            // Decided now, while the method can still run in its caller's thread. A later removal is concurrent with
+            // this call.
+            if (!other.search.hasBegun() || other.search.isCurrent()) {
+                return follow(place, other, once, search, waits);
+            }
+            flights.replace(place, other, mine);
         }
         CompletionStage<?> stage;
         try {
@@ -208,7 +217,7 @@ final class SingleFlight {
                         return CompletableFuture.completedFuture(cached);
                     }
                     boolean isAbandoned = AsyncCompletions.unwrapped(failure) instanceof AbandonedException;
-                    return !isAbandoned && leader.search.isCurrent()
+                    return !isAbandoned && leader.search.hasBegun()
                             ? leader.result.copy()
                             : runStage(place, once, search, waits + 1);
                 }))

@@ -56,7 +56,7 @@ import org.slf4j.Logger;
  *
  * <p>With read-through, only one thread in this JVM loads a key; other threads that miss it wait for that load and
  * share its result. A loaded value is neither stored nor shared if its key was written, removed or cleared, on any
- * node, after the load began. This requires feature level 2, the level at which new stores start.
+ * node, after the load began. This requires feature level 2 or higher, as new stores have.
  *
  * <p>While the store is full, reads return loaded values without storing them, and a change that the cache writer has
  * accepted removes the entry. Other writes that add data are rejected and leave the entry unchanged.

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
@@ -27,6 +28,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CacheTransaction {
     private static final System.Logger LOG = System.getLogger(CacheTransaction.class.getName());
+
+    /** A lock is renewed when it is older than 10 s, and expires after 30 s. */
+    private static final long RENEWAL_SECONDS = 11;
+
+    /** About ten minutes, so that a transaction that never ends does not keep its keys uncached. */
+    private static final int MAX_RENEWALS = 55;
 
     /** What a transaction may do to its database. */
     public enum Mode {
@@ -198,7 +205,9 @@ public final class CacheTransaction {
                     var unused = late.complete(state == State.COMMITTED);
                 }
             }
-            sequence.incrementAndGet();
+            if (sequence.incrementAndGet() == 1) {
+                renewLater(MAX_RENEWALS);
+            }
             TargetKey slot = new TargetKey(target, key);
             try {
                 Boolean result = target.change(key, access -> change.test(changesOf(target, access), access));
@@ -250,13 +259,26 @@ public final class CacheTransaction {
         renew();
     }
 
+    private void renewLater(int times) {
+        var unused = completed
+                .copy()
+                .orTimeout(RENEWAL_SECONDS, TimeUnit.SECONDS)
+                .exceptionallyAsync(timeout -> {
+                    renew();
+                    if (times > 1) {
+                        renewLater(times - 1);
+                    }
+                    return false;
+                });
+    }
+
     void renew() {
         runLocked(() -> {
             for (CacheChanges changes : caches.values()) {
                 try {
                     changes.renew();
                 } catch (RuntimeException e) {
-                    LOG.log(System.Logger.Level.DEBUG, "A transaction commits without renewing its soft lock", e);
+                    LOG.log(System.Logger.Level.DEBUG, "A transaction proceeds without renewing its soft lock", e);
                 }
             }
         });

@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** A bean with one framework's annotations, on the cache {@code prices}. Each method runs its last argument. */
@@ -8,6 +9,8 @@ public interface AnnotatedMethods {
 
     /** Runs once for concurrent callers. */
     Object getOnce(Object key, Supplier<Object> body);
+
+    CompletableFuture<Object> getOnceLater(Object key, Supplier<CompletableFuture<Object>> body);
 
     /** Uses the cache {@code refreshed}. */
     Object getRefreshed(Object key, Supplier<Object> body);

@@ -398,4 +398,22 @@ public abstract class TransactionRulesContract {
                     .isEqualTo("second");
         }
     }
+
+    @Test
+    public void anAsynchronousWaiterNeverRunsItsMethodInAnotherThread() {
+        String key = newKey();
+        Thread caller = Thread.currentThread();
+        Supplier<CompletableFuture<Object>> body =
+                () -> CompletableFuture.completedFuture(Thread.currentThread() == caller ? "new" : "without context");
+        CompletableFuture<Object> slow = new CompletableFuture<>();
+        var unused = methods.getOnceLater(key, () -> slow);
+        CompletableFuture<Object> before = methods.getOnceLater(key, body);
+        methods.evict(key, NOTHING);
+        CompletableFuture<Object> after = methods.getOnceLater(key, body);
+        methods.evict(key, NOTHING);
+
+        slow.complete("old");
+
+        assertThat(List.of(before.join(), after.join(), read(key))).containsExactly("old", "new", MISS);
+    }
 }

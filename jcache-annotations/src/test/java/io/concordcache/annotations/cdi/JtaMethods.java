@@ -8,6 +8,7 @@ import jakarta.transaction.SystemException;
 import jakarta.transaction.Transactional;
 import java.lang.reflect.Proxy;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import javax.cache.annotation.CacheDefaults;
 import javax.cache.annotation.CacheKey;
@@ -112,6 +113,13 @@ public class JtaMethods implements AnnotatedMethods {
     @Transactional(Transactional.TxType.REQUIRES_NEW)
     public void newTransaction(Runnable body) {
         body.run();
+    }
+
+    @Override
+    @CacheResult
+    @ComputeOnce
+    public CompletableFuture<Object> getOnceLater(@CacheKey Object key, Supplier<CompletableFuture<Object>> body) {
+        return body.get();
     }
 
     @Override

@@ -243,14 +243,15 @@ class StaleResultsTest {
         assertThat(cached()).isEqualTo(2);
     }
 
-    /** Starts a call on another thread, and returns when that waits for the flight. */
+    /** Starts a call on another thread, and returns when that waits for the flight or is done. */
     private static FutureTask<Integer> waiter(Way way) {
         FutureTask<Integer> task = new FutureTask<>(way.call::get);
         Thread thread = new Thread(task);
         thread.start();
         await().pollInterval(Duration.ofMillis(2))
-                .until(() -> Arrays.stream(thread.getStackTrace())
-                        .anyMatch(frame -> frame.getMethodName().matches("timedGet|waitingGet")));
+                .until(() -> task.isDone()
+                        || Arrays.stream(thread.getStackTrace())
+                                .anyMatch(frame -> frame.getMethodName().matches("timedGet|waitingGet")));
         return task;
     }
 

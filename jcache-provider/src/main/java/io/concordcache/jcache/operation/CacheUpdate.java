@@ -4,6 +4,7 @@ import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
@@ -115,7 +116,14 @@ public abstract sealed class CacheUpdate permits SoftLockedUpdate, UnlockedUpdat
         int before = kept.size();
         fills.forEach((key, fill) -> {
             try {
-                if (client.tryWrites(List.of(put(key, fill))).get(0).held()) {
+                Outcome outcome = client.tryWrites(List.of(put(key, fill))).get(0);
+                // Its shard may have applied a command that another shard has rejected.
+                Entry present =
+                        outcome.existed() ? client.getAllIfAllowed(List.of(key)).get(0) : null;
+                if (outcome.held()
+                        || (present != null
+                                && present.version() == outcome.beforeVersion()
+                                && present.value().equals(fill.value))) {
                     kept.add(key);
                 }
             } catch (CacheRejectedException e) {

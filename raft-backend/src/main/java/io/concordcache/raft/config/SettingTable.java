@@ -579,7 +579,7 @@ final class SettingTable {
                     Duration.ZERO,
                     "The entry age after which a hit triggers a background reload on one node. The hit"
                             + " still returns immediately. Applies to read-through caches and to `get(key, loader)` on"
-                            + " this node.")
+                            + " this node. An annotated method is refreshed in the thread of one caller.")
             .withTradeOffs(
                     "The data source is read often.",
                     "Entries expire before they are refreshed, and a caller waits for the load.")

@@ -10,20 +10,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueWrapper;
 
 /**
- * Asynchronous loads of one cache, one at a time for each key in this JVM. A call that waited reads the cache again, so it never takes a
- * value that was refused as stale. Thread-safe.
+ * Asynchronous loads of one cache, one at a time for each key in this JVM. A call joins a load only if its key is still unchanged, so that the outcome is valid for it. Otherwise it
+ * runs its own loader at once, while it still has its thread and context. Thread-safe.
  */
 final class AsyncLoadCoordinator {
     /** A loader may depend on a call that waits for it. */
     private static final long MAX_WAIT_SECONDS = 60;
-
-    /** After this many loads whose results it could not use, a call runs its own loader. */
-    private static final int MAX_WAITS = 2;
 
     private final SpringCache cache;
     private final Executor pool;
@@ -32,6 +30,7 @@ final class AsyncLoadCoordinator {
     /**
      * One call.
      *
+     * @param isRolledBack tells afterwards whether the value is from a transaction that did not commit
      * @param executor runs its blocking steps
      * @param onStoreFailure receives the value and the failure if a loaded value could not be stored; may throw
      */
@@ -39,14 +38,15 @@ final class AsyncLoadCoordinator {
             Object key,
             Supplier<? extends CompletableFuture<?>> loader,
             @Nullable CacheTransaction transaction,
+            BooleanSupplier isRolledBack,
             Executor executor,
             BiConsumer<@Nullable Object, RuntimeException> onStoreFailure) {}
 
     private static final class InFlightLoad {
         final GuardedLoad load;
 
-        /** Completes with the loader's failure, or with null. */
-        final CompletableFuture<@Nullable Throwable> ended = new CompletableFuture<>();
+        /** Completes with the loader's completed future, or with null if it has no outcome for others. */
+        final CompletableFuture<@Nullable CompletableFuture<?>> ended = new CompletableFuture<>();
 
         /** The loading thread, until the loader has returned its future. */
         volatile @Nullable Thread owner = Thread.currentThread();
@@ -79,29 +79,37 @@ final class AsyncLoadCoordinator {
 
     /** The cached or loaded value. */
     CompletableFuture<@Nullable Object> retrieve(Call call) {
-        return AsyncLoadCoordinator.<@Nullable Object>compose(call.executor, () -> attempt(call, 0, null));
+        return AsyncLoadCoordinator.<@Nullable Object>compose(call.executor, () -> attempt(call));
     }
 
-    /** @param awaited the load that this call has just waited for, null for none */
-    private CompletableFuture<@Nullable Object> attempt(Call call, int waits, @Nullable InFlightLoad awaited) {
+    private CompletableFuture<@Nullable Object> attempt(Call call) {
         ValueWrapper hit = cache.find(call.key, call.transaction);
         if (hit != null) {
             return CompletableFuture.<@Nullable Object>completedFuture(hit.get());
         }
-        Throwable failure = awaited == null ? null : awaited.ended.getNow(null);
-        if (awaited != null && failure != null && awaited.load.isShareable()) {
-            return CompletableFuture.failedFuture(failure);
-        }
         InFlightLoad mine = new InFlightLoad(cache.load(call.key, call.transaction, request -> request.begin(null)));
-        boolean isAlone = waits >= MAX_WAITS || (awaited != null && !awaited.ended.isDone()) || mine.load.isPrivate();
-        InFlightLoad other = isAlone ? null : flights.putIfAbsent(call.key, mine);
+        InFlightLoad other = mine.load.isPrivate() ? null : flights.putIfAbsent(call.key, mine);
         if (other == null || Thread.currentThread().equals(other.owner)) {
+            return runLoader(call, mine);
+        }
+        if (!other.load.isShareable()) {
+            flights.replace(call.key, other, mine);
             return runLoader(call, mine);
         }
         return other.ended
                 .copy()
                 .completeOnTimeout(null, MAX_WAIT_SECONDS, TimeUnit.SECONDS)
-                .thenComposeAsync(ended -> attempt(call, waits + 1, other), pool);
+                .thenComposeAsync(
+                        outcome -> {
+                            if (outcome == null) {
+                                return runLoader(call, mine);
+                            }
+                            ValueWrapper copy = cache.find(call.key, call.transaction);
+                            return copy == null
+                                    ? outcome.<@Nullable Object>thenApply(value -> value)
+                                    : CompletableFuture.<@Nullable Object>completedFuture(copy.get());
+                        },
+                        pool);
     }
 
     private CompletableFuture<@Nullable Object> runLoader(Call call, InFlightLoad mine) {
@@ -122,7 +130,8 @@ final class AsyncLoadCoordinator {
         }
         return loading.whenComplete((value, failure) -> {
                     if (failure != null) {
-                        finish(call, mine, Causes.of(failure));
+                        // One caller's cancellation is not another's failure.
+                        finish(call, mine, Causes.of(failure) instanceof CancellationException ? null : loading);
                     }
                 })
                 .<@Nullable Object>thenApplyAsync(value -> store(call, mine, value), call.executor);
@@ -130,18 +139,24 @@ final class AsyncLoadCoordinator {
 
     private @Nullable Object store(Call call, InFlightLoad mine, @Nullable Object value) {
         try {
-            cache.store(mine.load, value);
+            if (!call.isRolledBack.getAsBoolean()) {
+                cache.store(mine.load, value);
+            }
         } catch (RuntimeException e) {
             call.onStoreFailure.accept(value, e);
         } finally {
-            finish(call, mine, null);
+            finish(
+                    call,
+                    mine,
+                    call.isRolledBack.getAsBoolean()
+                            ? null
+                            : CompletableFuture.<@Nullable Object>completedFuture(value));
         }
         return value;
     }
 
-    /** One caller's cancellation is not another's failure. */
-    private void finish(Call call, InFlightLoad flight, @Nullable Throwable failure) {
+    private void finish(Call call, InFlightLoad flight, @Nullable CompletableFuture<?> outcome) {
         flights.remove(call.key, flight);
-        flight.ended.complete(failure instanceof CancellationException ? null : failure);
+        flight.ended.complete(outcome);
     }
 }

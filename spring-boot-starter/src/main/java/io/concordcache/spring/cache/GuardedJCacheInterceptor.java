@@ -2,6 +2,7 @@ package io.concordcache.spring.cache;
 
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
 import org.springframework.cache.jcache.interceptor.JCacheInterceptor;
 
@@ -19,8 +20,12 @@ final class GuardedJCacheInterceptor extends JCacheInterceptor {
 
     @Override
     protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method, Object[] args) {
-        InvocationScope scope = new InvocationScope(
-                transactions, method, target, null, result -> super.execute(() -> null, target, method, args));
+        InvocationScope scope = new InvocationScope(transactions, method, target, null, result -> {
+            if (GuardedJCacheOperationSource.isGuardedChange(
+                    getCacheOperationSource().getCacheOperation(method, AopProxyUtils.ultimateTargetClass(target)))) {
+                super.execute(() -> null, target, method, args);
+            }
+        });
         return scope.run(() -> super.execute(() -> scope.invoke(invoker), target, method, args));
     }
 }

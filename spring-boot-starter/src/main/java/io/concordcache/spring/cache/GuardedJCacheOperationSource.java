@@ -3,6 +3,7 @@ package io.concordcache.spring.cache;
 import java.util.Collection;
 import javax.cache.annotation.CachePut;
 import javax.cache.annotation.CacheResult;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.CacheResolver;
@@ -34,11 +35,20 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource {
         return guarded(super.getDefaultExceptionCacheResolver());
     }
 
-    private CacheResolver guarded(CacheResolver resolver) {
+    private interface GuardedResolver extends CacheResolver {}
+
+    private static boolean isLoad(JCacheOperation<?> operation) {
+        return operation.getCacheAnnotation() instanceof CacheResult result && !result.skipGet();
+    }
+
+    /** Returns whether an operation changes a cache, and its resolver supports a dry run. */
+    static boolean isGuardedChange(@Nullable JCacheOperation<?> operation) {
+        return operation != null && !isLoad(operation) && operation.getCacheResolver() instanceof GuardedResolver;
+    }
+
+    private GuardedResolver guarded(CacheResolver resolver) {
         return context -> {
-            boolean isLoad = context.getOperation() instanceof JCacheOperation<?> operation
-                    && operation.getCacheAnnotation() instanceof CacheResult result
-                    && !result.skipGet();
+            boolean isLoad = context.getOperation() instanceof JCacheOperation<?> operation && isLoad(operation);
             Collection<? extends Cache> views = InvocationCacheView.viewsOf(
                     resolver.resolveCaches(context),
                     isLoad ? InvocationCacheView.Kind.LOAD : InvocationCacheView.Kind.CHANGE,

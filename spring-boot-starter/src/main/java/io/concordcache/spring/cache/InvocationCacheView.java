@@ -237,6 +237,7 @@ final class InvocationCacheView implements Cache {
                 key,
                 loader,
                 cache.transaction(),
+                this::isRolledBack,
                 EventLoops.offloadingTo(cache.pool()),
                 (value, failure) -> storeFailed(key, value, failure)));
         var unused = retrieved.thenRun(() -> errors.lookupSucceeded(cache));

@@ -44,7 +44,7 @@ final class InvocationScope implements AnnotatedCall.Description {
     private @Nullable Result result;
     private @Nullable BiConsumer<CacheTarget, @Nullable Object> prediction;
     private boolean hasChanges;
-    private boolean hasLateChanges = true;
+    private boolean hasEarlyChanges;
     private boolean hasFailedRefresh;
     private List<GuardedLoad> refreshes = List.of();
 
@@ -172,7 +172,8 @@ final class InvocationScope implements AnnotatedCall.Description {
 
     @Override
     public void predictChanges(BiConsumer<CacheTarget, @Nullable Object> changes) {
-        if (!hasChanges || !hasLateChanges) {
+        // Spring resolves the cache of a JSR-107 annotation only when it changes it.
+        if (writes == null ? hasEarlyChanges : !hasChanges) {
             return;
         }
         InvocationScope inner = CURRENT.get();
@@ -207,7 +208,7 @@ final class InvocationScope implements AnnotatedCall.Description {
         if (phase != Phase.BEFORE_METHOD) {
             return transaction;
         }
-        hasLateChanges = writes != null;
+        hasEarlyChanges = true;
         return transaction == null && transactions.beginsTransaction(method, AopUtils.getTargetClass(target))
                 ? call().upcomingTransaction()
                 : transaction;

@@ -216,8 +216,8 @@ final class SpringCache extends JCacheCache {
     @Override
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
-        return (CompletableFuture<T>)
-                retrieve(new AsyncLoadCoordinator.Call(key, valueLoader, transaction(), pool, (value, failure) -> {
+        return (CompletableFuture<T>) retrieve(
+                new AsyncLoadCoordinator.Call(key, valueLoader, transaction(), () -> false, pool, (value, failure) -> {
                     throw failure;
                 }));
     }

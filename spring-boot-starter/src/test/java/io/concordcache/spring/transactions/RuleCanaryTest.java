@@ -46,7 +46,7 @@ class RuleCanaryTest {
             aTransactionAwarePutWaitsForTheCommitAndIsNeverDropped | SpringCache | transaction.putAtCommit( | transaction.put(
             aRefusedPutLeavesNoOldValue | CacheTarget | refused(key, e) | e
             theEvictionsOfOneAnnotationTakeEffectTogether | InvocationWrites | evictions++; | ;
-            aTransactionCommitsInAnOutage | SpringTransactions | coordinator.beforeCommit(scope, name) | if (InvocationScope.current() != null) InvocationScope.current().predictChanges((cache, key) -> cache.remove(key))
+            aTransactionCommitsInAnOutage | SpringTransactions | coordinator.beforeCommit(scope, name) | List<Runnable> locks = new ArrayList<>(); if (InvocationScope.current() != null) InvocationScope.current().predictChanges((cache, key) -> locks.add(() -> cache.remove(key))); locks.forEach(Runnable::run)
             aWaiterRunsItsOwnMethodAfterAnothersFailure | SynchronizedLoad | else if (hasLed) | else if (true)
             aRefreshRunsInItsCallersThreadWhileOthersHit | SynchronizedLoad | return load(refresh) | return java.util.concurrent.CompletableFuture.supplyAsync(() -> load(refresh)).exceptionally(e -> hit).join()
             """)

@@ -2,6 +2,7 @@ package io.concordcache.spring.transactions;
 
 import io.concordcache.transactions.AnnotatedMethods;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import javax.cache.annotation.CacheKey;
 import javax.cache.annotation.CacheRemove;
@@ -103,6 +104,12 @@ public class SpringMethods implements AnnotatedMethods {
     @Transactional(propagation = Propagation.REQUIRES_NEW)
     public void newTransaction(Runnable body) {
         body.run();
+    }
+
+    @Override
+    @Cacheable(key = "#p0", sync = true)
+    public CompletableFuture<Object> getOnceLater(Object key, Supplier<CompletableFuture<Object>> body) {
+        return body.get();
     }
 
     @Override

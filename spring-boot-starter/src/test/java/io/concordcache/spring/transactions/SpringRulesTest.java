@@ -2,6 +2,7 @@ package io.concordcache.spring.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
@@ -10,6 +11,7 @@ import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.transactions.StoreRole;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Nested;
@@ -21,6 +23,20 @@ class SpringRulesTest {
     class OnASingleNode extends SpringRulesContract {
         OnASingleNode() {
             super(StoreRole.SINGLE_NODE);
+        }
+
+        @Test
+        @Tag("slow")
+        public void anIdleTransactionRenewsItsLock() {
+            String key = newKey();
+            methods.newTransaction(() -> {
+                methods.put(key, "new", NOTHING);
+                long before = manager.store().metrics().commit().commands();
+                await().atMost(Duration.ofSeconds(28))
+                        .until(() -> manager.store().metrics().commit().commands() > before);
+            });
+
+            assertThat(read(key)).isEqualTo("new");
         }
 
         @Test

@@ -94,8 +94,10 @@ public final class FeatureLevelReconciler {
             obstacle = e.getMessage();
             boolean isRefused = e instanceof RequestRejectedException;
             if (isRefused && setting == MemberSettings.AUTO_LEVEL) {
-                wanted =
-                        FeatureLevel.INITIAL; // bootstrapped with an older release, to which the operator may roll back
+                // Bootstrapped with an older release, which may support the level below.
+                int refused = wanted;
+                wanted = refused - 1;
+                return request();
             }
             return !isRefused;
         }
