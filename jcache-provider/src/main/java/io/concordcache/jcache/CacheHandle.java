@@ -80,12 +80,17 @@ public final class CacheHandle<K, V> {
         try {
             return operation.apply(cache);
         } catch (IllegalStateException e) {
-            if (manager.isClosed() || !(cache.isClosed() || isDestroyed(e))) {
+            if (manager.isClosed() || !isGone(cache, e)) {
                 throw e;
             }
             cache.close();
             return operation.apply(get());
         }
+    }
+
+    /** Returns whether the failure means that the cache was closed or destroyed. */
+    static boolean isGone(Cache<?, ?> cache, IllegalStateException failure) {
+        return cache.isClosed() || isDestroyed(failure);
     }
 
     private static boolean isDestroyed(IllegalStateException failure) {

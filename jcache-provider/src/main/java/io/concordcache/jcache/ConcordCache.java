@@ -65,10 +65,10 @@ import org.slf4j.Logger;
  * applied) or {@link CacheRejectedException} (not applied; do not retry), and {@code IllegalStateException} once the
  * cache is closed or destroyed. A null key or value causes a {@code NullPointerException}.
  *
- * <p>The only subclass, {@link TracedCache}, is not loaded unless tracing is enabled, so tracing costs nothing
+ * <p>The subclass {@link TracedCache} is not loaded unless tracing is enabled, so tracing costs nothing
  * otherwise.
  */
-public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCache {
+public sealed class ConcordCache<K, V> implements Cache<K, V> permits ForwardingCache, TracedCache {
     /** The TTL of an entry that never expires. */
     public static final Duration ETERNAL = Duration.ofSeconds(Long.MAX_VALUE);
 
@@ -103,6 +103,21 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         writes = open.writes;
         events = open.events;
         statistics = open.statistics;
+    }
+
+    /** Creates a cache without components, for {@link ForwardingCache}. */
+    @SuppressWarnings("NullAway") // that class overrides every public method that uses them
+    ConcordCache(ConcordCacheManager manager, String name) {
+        this.manager = manager;
+        this.deferred = manager.deferred();
+        this.name = name;
+        createdStamp = 0;
+        open = null;
+        binding = null;
+        reads = null;
+        writes = null;
+        events = null;
+        statistics = null;
     }
 
     /** Returns the components behind this facade. */
