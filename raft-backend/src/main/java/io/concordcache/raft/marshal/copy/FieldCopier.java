@@ -47,7 +47,9 @@ public final class FieldCopier {
 
     private FieldCopier(Class<?> type) throws ReflectiveOperationException {
         List<Field> fields = FieldLayout.of(type).serialized();
-        requireSettable(fields);
+        for (Field field : fields) {
+            requireSettable(field, Runtime.version().feature());
+        }
         constructor = serializationConstructor(type, null);
         setters = new MethodHandle[fields.size()];
         MethodHandle[] copies = new MethodHandle[fields.size()];
@@ -69,11 +71,9 @@ public final class FieldCopier {
         return COPIERS.get(type).orElse(null);
     }
 
-    private static void requireSettable(List<Field> fields) throws IllegalAccessException {
-        for (Field field : fields) {
-            if (Runtime.version().feature() >= FINAL_MEANS_FINAL && Modifier.isFinal(field.getModifiers())) {
-                throw new IllegalAccessException("final: " + field);
-            }
+    private static void requireSettable(Field field, int jdk) throws IllegalAccessException {
+        if (jdk >= FINAL_MEANS_FINAL && Modifier.isFinal(field.getModifiers())) {
+            throw new IllegalAccessException("final: " + field);
         }
     }
 
@@ -161,23 +161,44 @@ public final class FieldCopier {
 
     /**
      * Returns a shallow copy with these fields replaced, without running a constructor. Returns null if that is
-     * impossible, as for a record.
+     * impossible: for a record, and from JDK 26 if a final field that is not serialized needs a value.
      */
     public static @Nullable Object copyWith(Object source, Map<Field, @Nullable Object> replaced) {
+        return copyWith(source, replaced, Runtime.version().feature());
+    }
+
+    /** @param jdk the release whose rule for final fields applies */
+    @SuppressWarnings("ReferenceEquality") // identity is intended
+    static @Nullable Object copyWith(Object source, Map<Field, @Nullable Object> replaced, int jdk) {
         Constructor<?> blank = blankConstructor(source.getClass());
         if (blank == null) {
             return null;
         }
         try {
-            Object copy = newInstance(blank);
+            Map<Field, Object> values = new HashMap<>();
+            Map<Class<?>, Map<String, Object>> byOwner = new HashMap<>();
             for (Field field : FieldLayout.of(source.getClass()).all()) {
                 Object value = replaced.containsKey(field) ? replaced.get(field) : field.get(source);
                 if (value != null) {
+                    values.put(field, value);
+                    byOwner.computeIfAbsent(field.getDeclaringClass(), owner -> new HashMap<>())
+                            .put(field.getName(), value);
+                }
+            }
+            Object copy = newInstance(blank);
+            for (Map.Entry<Class<?>, Map<String, Object>> owner : byOwner.entrySet()) {
+                SerialFieldSetter.trySet(copy, owner.getKey(), owner.getValue());
+            }
+            for (Map.Entry<Field, Object> entry : values.entrySet()) {
+                Field field = entry.getKey();
+                Object value = entry.getValue();
+                if (field.getType().isPrimitive() ? !value.equals(field.get(copy)) : value != field.get(copy)) {
+                    requireSettable(field, jdk);
                     field.set(copy, value);
                 }
             }
             return copy;
-        } catch (IllegalAccessException e) {
+        } catch (ReflectiveOperationException e) {
             return null;
         }
     }

@@ -5,16 +5,16 @@ import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.RecordShape;
 import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.raft.marshal.copy.FieldCopier;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.FieldTypes;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
-import java.io.Serializable;
 import java.lang.reflect.Field;
-import java.lang.reflect.InaccessibleObjectException;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,18 +73,16 @@ final class KeyEqualityCheck {
             return "a key is not equal to its copy: equals compares identity, for the key or one of its fields. Implement equals and"
                     + " hashCode that compare the fields, or make the class a record.";
         }
-        if (copy == key || FieldLayout.of(copy.getClass()).hasReadResolve()) {
-            return null; // readResolve may return an application instance, which must not be modified
+        if (copy == key
+                || JdkClassAllowList.isJdk(copy.getClass())
+                || FieldLayout.of(copy.getClass()).hasReadResolve()) {
+            return null; // readResolve may return an application instance, which its fields do not identify
         }
         List<String> ignored = new ArrayList<>();
         if (copy instanceof Record) {
             addIgnored(key, copy, RecordShape.of(copy.getClass()), ignored);
         } else {
-            for (Class<?> type = copy.getClass();
-                    type != null && !JdkClassAllowList.isJdk(type) && Serializable.class.isAssignableFrom(type);
-                    type = type.getSuperclass()) {
-                addIgnored(key, copy, type, ignored);
-            }
+            addIgnored(key, copy, ignored);
         }
         return ignored.isEmpty()
                 ? null
@@ -92,25 +90,14 @@ final class KeyEqualityCheck {
                         + " entries. Make such a field transient; if it holds a hash code, recompute it after deserialization.";
     }
 
-    private static void addIgnored(Object key, Object copy, Class<?> type, List<String> ignored) {
-        for (Field field : type.getDeclaredFields()) {
-            if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) != 0) {
-                continue;
-            }
-            try {
-                field.setAccessible(true);
-                Object before = field.get(copy);
-                Object other = differentValue(before, field.getType());
-                if (other == null && before == null) {
-                    continue;
-                }
-                field.set(copy, other);
-                if (isEqual(key, copy)) {
-                    ignored.add(field.getName());
-                }
-                field.set(copy, before);
-            } catch (IllegalAccessException | InaccessibleObjectException e) {
-                return; // its module is not open
+    private static void addIgnored(Object key, Object copy, List<String> ignored) {
+        for (Field field : FieldLayout.of(copy.getClass()).serialized()) {
+            Object before = FieldLayout.get(field, copy);
+            Object other = differentValue(before, field.getType());
+            Map<Field, @Nullable Object> change = new HashMap<>();
+            change.put(field, other);
+            if ((before != null || other != null) && KeyComparison.areEqual(key, FieldCopier.copyWith(copy, change))) {
+                ignored.add(field.getName());
             }
         }
     }
@@ -131,20 +118,12 @@ final class KeyEqualityCheck {
                 continue;
             }
             try {
-                if (isEqual(key, shape.create(components))) {
+                if (KeyComparison.areEqual(key, shape.create(components))) {
                     ignored.add(copy.getClass().getRecordComponents()[i].getName());
                 }
             } catch (MarshalException e) {
                 LOG.debug("The record's constructor rejected a modified component", e);
             }
-        }
-    }
-
-    private static boolean isEqual(Object key, Object changed) {
-        try {
-            return key.equals(changed);
-        } catch (RuntimeException e) {
-            return false; // equals used the field
         }
     }
 
