@@ -6,8 +6,10 @@ import io.concordcache.raft.marshal.StableKeyTypes;
 import io.concordcache.raft.marshal.copy.FieldCopier;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.HibernateObjects;
+import io.concordcache.raft.marshal.inspect.IterationOrder;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.Spliterator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,9 +153,17 @@ public final class KeyComparison {
     }
 
     private Result compareElements(Object part, List<@Nullable Object> elements, List<@Nullable Object> copies) {
-        return part instanceof Set || part instanceof Map
+        return part instanceof Set || part instanceof Map || isViewWithoutOrder(part)
                 ? compareUnordered(elements, copies)
                 : compareInOrder(elements, copies);
+    }
+
+    private static boolean isViewWithoutOrder(Object part) {
+        return isJdkOrArray(part)
+                && part instanceof Collection<?> view
+                && view.spliterator().hasCharacteristics(Spliterator.DISTINCT)
+                && !view.spliterator().hasCharacteristics(Spliterator.IMMUTABLE) // CopyOnWriteArraySet has an order
+                && !IterationOrder.isDefined(view);
     }
 
     private static boolean isJdkOrArray(Object part) {
@@ -178,9 +189,78 @@ public final class KeyComparison {
         if (result == Result.SAME_CONTENT && !isExplainedByIdentity(part, copy)) {
             return Result.DIFFERENT;
         }
+        if (result != Result.DIFFERENT && comparesIdentity(part.getClass())) {
+            boolean isPreserved = (compareFields(part, copy, layout.transients()) != Result.DIFFERENT
+                            || areTransientsMemoized(part, copy))
+                    && layout.all().stream()
+                            .allMatch(field ->
+                                    isOrderDetermined(FieldLayout.get(field, part), FieldLayout.get(field, copy)));
+            return isPreserved ? Result.SAME_CONTENT : Result.DIFFERENT;
+        }
         boolean ignoresTransients =
                 layout.transients().isEmpty() || areEqual(part, FieldCopier.copyWithout(part, layout.transients()));
         return ignoresTransients ? result : result.and(compareFields(part, copy, layout.transients()));
+    }
+
+    /**
+     * Returns whether the transient fields only hold what {@code toString} and {@code hashCode} compute from stored
+     * fields. Any other value may affect the cached result: a trace id cannot be distinguished from a tenant.
+     */
+    private static boolean areTransientsMemoized(Object part, Object copy) {
+        List<Field> lost = FieldLayout.of(part.getClass()).transients().stream()
+                .filter(field -> !haveEqual(field, part, copy))
+                .toList();
+        Object fresh = FieldCopier.copyWithout(copy, lost);
+        Object unset = FieldCopier.copyWithout(copy, lost);
+        // The copy may be the one that has memoized, as when a set hashed it.
+        return fresh != null
+                && unset != null
+                && lost.stream().noneMatch(field -> Modifier.isFinal(field.getModifiers()))
+                && IsolatedCall.withoutThreadLocals(() -> fresh.toString() + fresh.hashCode()) != null
+                && lost.stream()
+                        .allMatch(field -> haveEqual(field, part, fresh)
+                                || (haveEqual(field, part, unset) && haveEqual(field, copy, fresh)));
+    }
+
+    private static boolean haveEqual(Field field, Object one, Object other) {
+        return Objects.equals(FieldLayout.get(field, one), FieldLayout.get(field, other));
+    }
+
+    /**
+     * Returns whether the bytes determine the order of the sets and maps in a field. Without {@code equals}, nothing
+     * states that the order is irrelevant. Of all orders with the same bytes only one is accepted: that of the stored
+     * copy if it has one, otherwise the natural order.
+     *
+     * @param copy null if unknown
+     */
+    private boolean isOrderDetermined(@Nullable Object part, @Nullable Object copy) {
+        List<@Nullable Object> elements = part == null || HibernateObjects.isLazy(part) ? null : elements(part);
+        if (elements == null) {
+            return true;
+        } else if (part instanceof Map<?, ?> map) {
+            Map<?, ?> copies = copy instanceof Map<?, ?> known ? known : new HashMap<>();
+            return isOrderDetermined(map.keySet(), copies.keySet())
+                    && map.entrySet().stream()
+                            .allMatch(entry -> isOrderDetermined(entry.getValue(), copies.get(entry.getKey())));
+        } else if (part instanceof Set<?> set) {
+            return hasAcceptedOrder(set, copy) && set.stream().allMatch(element -> isOrderDetermined(element, null));
+        }
+        List<@Nullable Object> copies = copy == null ? null : elements(copy);
+        for (int i = 0; i < elements.size(); i++) {
+            if (!isOrderDetermined(elements.get(i), copies == null ? null : copies.get(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean hasAcceptedOrder(Set<?> set, @Nullable Object copy) {
+        if (!IterationOrder.isDefined(set)) {
+            return true;
+        } else if (copy instanceof Set<?> copies && IterationOrder.isDefined(copies)) {
+            return compareInOrder(new ArrayList<>(set), new ArrayList<>(copies)) != Result.DIFFERENT;
+        }
+        return !IterationOrder.hasComparator(set) && IterationOrder.isAscending(set);
     }
 
     /** Returns whether {@code equals} holds after the copy's unequal fields are replaced with the original's. */
@@ -197,7 +277,7 @@ public final class KeyComparison {
             }
         }
         Object patched = FieldCopier.copyWith(copy, originals);
-        return patched == null || areEqual(part, patched);
+        return part instanceof Record || areEqual(part, patched);
     }
 
     private Result compareFields(Object part, Object copy, List<Field> fields) {

@@ -1,6 +1,5 @@
 package io.concordcache.raft.marshal.key;
 
-import io.concordcache.raft.marshal.GraphLimits;
 import io.concordcache.raft.marshal.LibraryClassAllowList;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
@@ -15,14 +14,15 @@ import java.lang.reflect.Field;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -55,6 +55,9 @@ final class KeyVerifier implements Consumer<Object> {
     /** Whether canonicalization discards the iteration order of a part. */
     private boolean losesOrder;
 
+    /** Whether a part is a JDK collection without {@code equals}, such as {@code unmodifiableCollection}. */
+    private boolean holdsView;
+
     private boolean holdsUrl;
 
     KeyVerifier(StandardMarshaller marshaller) {
@@ -64,7 +67,12 @@ final class KeyVerifier implements Consumer<Object> {
     @Override
     public void accept(Object part) {
         if (JdkClassAllowList.isJdk(part.getClass())) {
-            losesOrder |= part instanceof LinkedHashSet || part instanceof LinkedHashMap;
+            losesOrder |= part instanceof LinkedHashSet
+                    || part instanceof LinkedHashMap
+                    || part instanceof CopyOnWriteArraySet
+                    || (part instanceof SortedSet<?> set && set.comparator() != null)
+                    || (part instanceof SortedMap<?, ?> map && map.comparator() != null);
+            holdsView |= part instanceof Collection && !(part instanceof List || part instanceof Set);
             holdsUrl |= part instanceof URL;
         } else if (!part.getClass().isArray() && !(part instanceof Enum)) {
             parts.add(part);
@@ -81,7 +89,7 @@ final class KeyVerifier implements Consumer<Object> {
         if (canonical[0] == Tag.SERIALIZED) {
             parts.forEach(this::verifyInheritedFields);
             parts.forEach(this::verifyRestoredFields);
-            if ((losesOrder && !parts.isEmpty())
+            if ((losesOrder && (holdsView || !parts.isEmpty()))
                     || parts.stream().anyMatch(part -> mayLoseState(part, key))
                     || !KeyFingerprint.isTransparent(key)) {
                 verifyByRoundTrip(key, canonical);
@@ -120,33 +128,15 @@ final class KeyVerifier implements Consumer<Object> {
             return;
         }
         Object without = FieldCopier.copyWithout(part, layout.transients());
-        if (without == null || !haveSameBytes(part, without)) {
+        if (without != null && !haveSameBytes(part, without)) {
             return;
         }
         StandardMarshaller unfiltered = MarshalInternals.unfiltered(marshaller);
         byte[] bytes = unfiltered.marshal(part);
         Supplier<Object> read = () -> unfiltered.unmarshal(bytes);
-        if (KeyComparison.areEqual(part, resultOrNull(read, Runnable::run))
-                && !KeyComparison.areEqual(part, resultOrNull(read, KeyVerifier::startWithoutThreadLocals))) {
+        if (KeyComparison.areEqual(part, IsolatedCall.onThisThread(read))
+                && !KeyComparison.areEqual(part, IsolatedCall.withoutThreadLocals(read))) {
             throw notEqualToCopy(part);
-        }
-    }
-
-    private static void startWithoutThreadLocals(Runnable task) {
-        Thread thread = new Thread(null, task, "concord-key-check", 0, false);
-        thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    /** Returns the result, or null if reading fails or exceeds the time limit. The wait is uninterruptible. */
-    private static @Nullable Object resultOrNull(Supplier<Object> read, Executor executor) {
-        try {
-            return CompletableFuture.supplyAsync(read, executor)
-                    .orTimeout(GraphLimits.READING_NANOS, TimeUnit.NANOSECONDS)
-                    .join();
-        } catch (CompletionException e) {
-            return null;
         }
     }
 
@@ -223,6 +213,6 @@ final class KeyVerifier implements Consumer<Object> {
         return new MarshalException(refusal(part) + "it is not equal to its stored copy"
                 + (transients.isEmpty() ? "" : " (transient: " + names(transients) + ")")
                 + ". Make equals compare only serialized state, and not the order of a set or map;"
-                + " or use a record");
+                + " or use a record, with a List where the order matters");
     }
 }

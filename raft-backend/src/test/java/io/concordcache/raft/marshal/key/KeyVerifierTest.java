@@ -19,15 +19,20 @@ import java.sql.Timestamp;
 import java.time.DayOfWeek;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -306,6 +311,101 @@ class KeyVerifierTest {
                         .isEqualTo(bytes(place.apply(ofTenant("a", make))))
                         .isNotEqualTo(bytes(place.apply(ofTenant("b", make))));
             }
+        }
+    }
+
+    static final class Query implements Serializable {
+        final Object columns;
+
+        Query(Object columns) {
+            this.columns = columns;
+        }
+    }
+
+    private static Map<String, Integer> linkedMap(List<String> names) {
+        Map<String, Integer> map = new LinkedHashMap<>();
+        names.forEach(name -> map.put(name, 1));
+        return map;
+    }
+
+    @Test
+    void keysWithoutEqualsThatDifferInOrderNeverShareBytes() {
+        List<Function<List<String>, Object>> ordered = List.of(
+                names -> new Query(linkedMap(names)),
+                names -> new Query(Collections.unmodifiableMap(linkedMap(names))),
+                names -> new Query(List.of(Map.of("sort", linkedMap(names)))),
+                names -> new Query(new LinkedHashMap<?, ?>[] {new LinkedHashMap<>(linkedMap(names))}),
+                names -> new Query(new LinkedHashSet<>(names)),
+                names -> new Query(new CopyOnWriteArraySet<>(names)),
+                names -> {
+                    Set<String> sorted = new TreeSet<>(names.get(0).equals("a") ? null : Collections.reverseOrder());
+                    sorted.addAll(names);
+                    return new Query(sorted);
+                },
+                names -> Collections.unmodifiableCollection(new LinkedHashSet<>(names)));
+        assertThat(ordered).allSatisfy(make -> {
+            for (UnaryOperator<Object> place : PLACES) {
+                Object ascending = place.apply(make.apply(List.of("a", "b")));
+                Object descending = place.apply(make.apply(List.of("b", "a")));
+                assertThat(bytes(ascending)).isNotNull().isNotEqualTo(bytes(descending));
+                KeyFingerprint fingerprint = KeyFingerprint.of(ascending);
+                assertThat(fingerprint == null || !fingerprint.equals(KeyFingerprint.of(descending)))
+                        .isTrue();
+            }
+        });
+    }
+
+    @Test
+    void orderIsIgnoredWhereEqualsIgnoresItOrItIsUnspecified() {
+        List<Function<List<String>, Object>> unordered = List.of(
+                KeyVerifierTest::linkedMap,
+                names -> new Holder(linkedMap(names)),
+                names -> new Query(new HashMap<>(linkedMap(names))),
+                names -> new Query(new TreeSet<>(names)),
+                names -> Collections.unmodifiableCollection(new HashSet<>(names)));
+        assertThat(unordered).allSatisfy(make -> {
+            for (UnaryOperator<Object> place : PLACES) {
+                // These strings have the same hash code, so a hash table keeps their insertion order.
+                assertThat(bytes(place.apply(make.apply(List.of("BB", "Aa")))))
+                        .isNotNull()
+                        .isEqualTo(bytes(place.apply(make.apply(List.of("Aa", "BB")))));
+            }
+        });
+    }
+
+    static final class Memoizing implements Serializable {
+        final String name = "report";
+        transient String text;
+        transient int hash;
+
+        @Override
+        public String toString() {
+            text = text == null ? name + Objects.toString(TENANT.get(), "") : text;
+            return text;
+        }
+
+        @Override
+        public int hashCode() {
+            hash = hash == 0 ? name.hashCode() : hash;
+            return hash;
+        }
+    }
+
+    @Test
+    void aMemoizedFieldIsIgnoredIfStoredFieldsDetermineIt() {
+        for (UnaryOperator<Object> place : PLACES) {
+            TENANT.remove();
+            Memoizing key = new Memoizing();
+            String fresh = bytes(place.apply(key));
+            assertThat(key).hasToString("report");
+            assertThat(bytes(place.apply(key))).isNotNull().isEqualTo(fresh);
+            assertThat(key).hasSameHashCodeAs("report");
+            assertThat(bytes(place.apply(key))).isEqualTo(fresh);
+
+            TENANT.set(" of a");
+            Memoizing ofTenant = new Memoizing();
+            assertThat(ofTenant).hasToString("report of a");
+            assertThat(bytes(place.apply(ofTenant))).isNull();
         }
     }
 
