@@ -2,26 +2,36 @@ package io.concordcache.raft.marshal.json;
 
 import io.concordcache.raft.marshal.ImmutableTypes;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
+import io.concordcache.raft.marshal.inspect.IterationOrder;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import io.concordcache.raft.marshal.key.KeyComparison;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Date;
+import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Properties;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * field read as a map, or a truncated time. Each instance handles one comparison.
  */
 final class JsonComparison {
-    /** The copies already compared. An original that occurs twice has two copies. */
-    private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** Maps each copy to the original that it matches or is being compared with. */
+    private final IdentityHashMap<Object, Object> visited = new IdentityHashMap<>();
 
     /** The properties that the current field ignores in the objects it holds. */
     private Set<String> ignoredByHolder = Set.of();
@@ -53,16 +63,26 @@ final class JsonComparison {
         } else if (kindOf(original) != kindOf(copy) || hasComparator(original) != hasComparator(copy)) {
             return "a " + original.getClass().getName() + (hasComparator(original) ? " with a comparator" : "")
                     + " would be read as " + copy.getClass().getName();
+        } else if (original instanceof Properties properties && losesDefaults(properties, copy)) {
+            return "Properties would be read without their defaults";
         } else if (original instanceof Collection<?> elements && copy instanceof Collection<?> copies) {
             String difference = compareCollections(elements, copies);
             return difference != null ? difference : compareAddedFields(original, copy);
         } else if (original instanceof Object[] elements && copy instanceof Object[] copies) {
             return compareCollections(Arrays.asList(elements), Arrays.asList(copies));
         } else if (original instanceof Map<?, ?> map && copy instanceof Map<?, ?> copies) {
-            String difference = compareMaps(withoutIgnored(map), withoutIgnored(copies));
+            String difference = compareLookups(map.keySet(), map::containsKey, copies::containsKey);
+            difference = difference != null ? difference : compareMaps(withoutIgnored(map), withoutIgnored(copies));
             return difference != null ? difference : compareAddedFields(original, copy);
         } else if (original instanceof Optional<?> optional && copy instanceof Optional<?> other) {
             return compare(optional.orElse(null), other.orElse(null));
+        } else if (original instanceof AtomicReference<?> reference && copy instanceof AtomicReference<?> other) {
+            return compare(reference.get(), other.get());
+        } else if (original instanceof Map.Entry<?, ?> entry
+                && copy instanceof Map.Entry<?, ?> other
+                && JdkClassAllowList.isJdk(original.getClass())) {
+            String difference = compare(entry.getKey(), other.getKey());
+            return difference != null ? difference : compare(entry.getValue(), other.getValue());
         } else if (original.getClass().isArray()) {
             return Objects.deepEquals(original, copy) ? null : "an array would be read with other elements";
         } else if (original instanceof Calendar calendar && copy instanceof Calendar other) {
@@ -79,16 +99,47 @@ final class JsonComparison {
 
     @SuppressWarnings("JavaUtilDate") // applications use Date
     private static String textOf(Object value) {
-        return value instanceof Date date ? Long.toString(date.getTime()) : value.toString();
+        if (value instanceof Date date) {
+            // Only Timestamp has nanoseconds, and the other java.sql classes do not support toInstant.
+            boolean hasNanos = date.getClass().getName().equals("java.sql.Timestamp");
+            return (hasNanos ? date.toInstant() : Instant.ofEpochMilli(date.getTime())).toString();
+        }
+        return value.toString();
+    }
+
+    private static boolean losesDefaults(Properties properties, Object copy) {
+        Set<?> kept = copy instanceof Properties other ? other.stringPropertyNames() : Set.of();
+        return properties.stringPropertyNames().stream()
+                .anyMatch(name -> !properties.containsKey(name) && !kept.contains(name));
+    }
+
+    /** Tests the behaviour and not the class, because a view hides the class of a case-insensitive or identity map. */
+    private static @Nullable String compareLookups(
+            Collection<?> keys, Predicate<Object> inOriginal, Predicate<Object> inCopy) {
+        for (Object key : keys) {
+            if (key instanceof String text && inCopy.test(text)) {
+                for (String probe : List.of(
+                        text.toLowerCase(Locale.ROOT),
+                        text.toUpperCase(Locale.ROOT),
+                        String.valueOf(text.toCharArray()))) {
+                    if (inOriginal.test(probe) != inCopy.test(probe)) {
+                        return "a set or map that ignores case or compares identity would be read as an ordinary one";
+                    }
+                }
+            }
+        }
+        return null;
     }
 
     private static boolean hasComparator(Object object) {
         return (object instanceof SortedSet<?> set && set.comparator() != null)
-                || (object instanceof SortedMap<?, ?> map && map.comparator() != null);
+                || (object instanceof SortedMap<?, ?> map && map.comparator() != null)
+                || (object instanceof PriorityQueue<?> queue && queue.comparator() != null);
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is intended
     private @Nullable String compareFields(Object original, Object copy) {
-        if (JdkClassAllowList.isJdk(original.getClass()) || !visited.add(copy)) {
+        if (JdkClassAllowList.isJdk(original.getClass()) || visited.put(copy, original) == original) {
             return null;
         }
         Set<String> ignored = ignoredByHolder;
@@ -99,6 +150,7 @@ final class JsonComparison {
                     ignoredByHolder = each.ignoredWithin();
                     String difference = compare(FieldLayout.get(field, original), FieldLayout.get(field, copy));
                     if (difference != null) {
+                        visited.remove(copy);
                         return difference + " (in " + field.getName() + ")";
                     }
                 }
@@ -131,7 +183,18 @@ final class JsonComparison {
         if (elements.size() != copies.size()) {
             return elements.size() + " elements would be read as " + copies.size();
         }
-        boolean isOrdered = !(copies instanceof Set) || copies instanceof LinkedHashSet || copies instanceof SortedSet;
+        if (elements instanceof PriorityQueue && copies instanceof Deque) {
+            return "a priority queue would be read as " + copies.getClass().getName();
+        }
+        String difference =
+                elements instanceof Set ? compareLookups(elements, elements::contains, copies::contains) : null;
+        if (difference != null) {
+            return difference;
+        }
+        boolean isOrdered = !(copies instanceof Set)
+                || copies instanceof LinkedHashSet
+                || copies instanceof SortedSet
+                || IterationOrder.isDefined(elements);
         return isOrdered ? compareInOrder(elements, copies) : compareUnordered(elements, copies);
     }
 
@@ -146,22 +209,24 @@ final class JsonComparison {
         return null;
     }
 
-    /**
-     * Pairs each element with an equal copy. For an element without its own {@code equals}, only checks that a copy has
-     * the same class.
-     */
+    /** Pairs each element with an equal copy or, if it has no {@code equals}, with a copy that has the same fields. */
     private @Nullable String compareUnordered(Collection<?> elements, Collection<?> copies) {
         Map<@Nullable Object, @Nullable Object> copyOf = new HashMap<>();
-        Set<Class<?>> classes = new HashSet<>();
+        Map<Integer, List<Object>> withoutEquals = new HashMap<>();
         for (Object copy : copies) {
             copyOf.put(copy, copy);
-            classes.add(kindOf(copy));
+            if (copy != null && KeyComparison.comparesIdentity(kindOf(copy))) {
+                withoutEquals
+                        .computeIfAbsent(shallowHash(copy), hash -> new ArrayList<>())
+                        .add(copy);
+            }
         }
         for (Object element : elements) {
             String difference = null;
             if (copyOf.containsKey(element)) {
                 difference = compare(element, copyOf.get(element));
-            } else if (!classes.contains(kindOf(element)) || !KeyComparison.comparesIdentity(kindOf(element))) {
+            } else if (element == null
+                    || !removeMatch(element, withoutEquals.getOrDefault(shallowHash(element), new ArrayList<>()))) {
                 difference = "a " + kindOf(element).getName() + " in a set or among the keys of a map would be read as"
                         + " an unequal object";
             }
@@ -170,6 +235,32 @@ final class JsonComparison {
             }
         }
         return null;
+    }
+
+    private boolean removeMatch(Object element, List<Object> copies) {
+        for (int i = copies.size() - 1; i >= 0; i--) {
+            if (compare(element, copies.get(i)) == null) {
+                copies.remove(i);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Hashes the compared strings, numbers and other immutable values that an object holds directly. */
+    private int shallowHash(Object element) {
+        int hash = 0;
+        if (!element.getClass().isArray() && !JdkClassAllowList.isJdk(element.getClass())) {
+            for (JsonField each : JsonField.of(element.getClass())) {
+                Object value = FieldLayout.get(each.field(), element);
+                if (value != null
+                        && ImmutableTypes.isLeaf(value)
+                        && Collections.disjoint(ignoredByHolder, each.names())) {
+                    hash = 31 * hash + textOf(value).hashCode();
+                }
+            }
+        }
+        return hash;
     }
 
     private static Class<?> kindOf(@Nullable Object element) {
@@ -185,7 +276,7 @@ final class JsonComparison {
         if (ignoredByHolder.isEmpty()) {
             return map;
         }
-        Map<?, ?> rest = new HashMap<>(map);
+        Map<?, ?> rest = IterationOrder.isDefined(map.keySet()) ? new LinkedHashMap<>(map) : new HashMap<>(map);
         rest.keySet().removeAll(ignoredByHolder);
         return rest;
     }
@@ -194,6 +285,11 @@ final class JsonComparison {
         String difference = map.size() == copies.size()
                 ? compareUnordered(map.keySet(), copies.keySet())
                 : map.size() + " entries of a map would be read as " + copies.size();
+        if (difference == null
+                && IterationOrder.isDefined(map.keySet())
+                && compareInOrder(map.keySet(), copies.keySet()) != null) {
+            return "a " + map.getClass().getName() + " would be read in another order";
+        }
         for (Iterator<? extends Map.Entry<?, ?>> each = map.entrySet().iterator();
                 difference == null && each.hasNext(); ) {
             Map.Entry<?, ?> entry = each.next();

@@ -1,11 +1,14 @@
 package io.concordcache.raft.marshal.json;
 
+import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIgnoreType;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
@@ -34,6 +37,25 @@ record JsonField(Field field, Set<String> names, Set<String> ignoredWithin) {
             return find(type);
         }
     };
+
+    private static final ClassValue<Boolean> IS_ANNOTATED = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return hierarchy(type)
+                    .flatMap(each -> Stream.<AnnotatedElement[]>of(
+                            new AnnotatedElement[] {each}, each.getDeclaredFields(), each.getDeclaredMethods()))
+                    .flatMap(Arrays::stream)
+                    .flatMap(element -> Arrays.stream(element.getAnnotations()))
+                    .map(Annotation::annotationType)
+                    .anyMatch(kind -> kind.isAnnotationPresent(JacksonAnnotation.class)
+                            || kind.isAnnotationPresent(JacksonAnnotationsInside.class));
+        }
+    };
+
+    /** Returns whether a class, a supertype, or one of their fields or methods has a Jackson annotation. */
+    static boolean hasJacksonAnnotations(Class<?> type) {
+        return !type.isArray() && !JdkClassAllowList.isJdk(type) && IS_ANNOTATED.get(type);
+    }
 
     /** @param type a non-JDK, non-array class */
     static List<JsonField> of(Class<?> type) {

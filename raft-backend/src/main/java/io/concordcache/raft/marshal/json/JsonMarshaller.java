@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal.json;
 
+import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.BuiltInCodec;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;
@@ -18,25 +19,30 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Encodes values of declared types as JSON, using Jackson 3 or 2. The encoding is a tag, the name of the declared type,
  * and the JSON text. The name only selects among the declared types and is never used to load a class. Strings,
  * numbers, dates, exceptions and Spring's {@code NullValue} are delegated to the standard marshaller, which also reads
- * any values it wrote earlier. Thread-safe.
+ * any values it wrote earlier. So are values that JSON would change, where possible. Thread-safe.
  */
 public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
 
+    private static final Logger LOG = Log.of(JsonMarshaller.class);
     private static final Set<Class<?>> UNSPECIFIC = Set.of(Object.class, Serializable.class, Comparable.class);
     private static final String SPRING_NULL = "org.springframework.cache.support.NullValue";
 
     private final JsonCodec codec;
     private final StandardMarshaller standard;
+    private final AtomicBoolean hasLoggedFallback = new AtomicBoolean();
 
     /** The declared types by name. */
     private final Map<String, Type> declared = new TreeMap<>();
@@ -122,11 +128,39 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
                 first = first == null ? e : first;
             }
         }
+        byte[] serialized = first == null ? null : writeStandard(value, first);
+        if (serialized != null) {
+            return serialized;
+        }
         throw first != null
                 ? first
-                : MarshalException.unrepresentable("an object of " + value.getClass() + " cannot be stored as JSON, because its"
-                        + " type is not declared. Declare it as the value type of the cache, as the return type of a"
-                        + " cached method, or with ConcordCacheManager.declareValueType", null);
+                : MarshalException.unrepresentable(
+                        "an object of " + value.getClass() + " cannot be stored as JSON, because its"
+                                + " type is not declared. Declare it as the value type of the cache, as the return type of a"
+                                + " cached method, or with ConcordCacheManager.declareValueType",
+                        null);
+    }
+
+    /**
+     * Returns the standard encoding, or null if it does not preserve the value either. It is not used for classes with
+     * Jackson annotations, which may hide or mask a secret.
+     */
+    private byte @Nullable [] writeStandard(Object value, MarshalException refusal) {
+        try {
+            Set<Class<?>> classes = new HashSet<>();
+            byte[] bytes = MarshalInternals.marshal(standard, value, part -> classes.add(part.getClass()));
+            if (classes.stream().anyMatch(JsonField::hasJacksonAnnotations)
+                    || JsonComparison.firstDifference(value, standard.unmarshal(bytes)) != null) {
+                return null;
+            }
+            if (!hasLoggedFallback.getAndSet(true)) {
+                LOG.info("Using Java serialization, because {}", refusal.getMessage());
+            }
+            return bytes;
+        } catch (RuntimeException | StackOverflowError e) {
+            refusal.addSuppressed(e);
+            return null;
+        }
     }
 
     private byte[] write(Object value, Type type) {
@@ -140,9 +174,11 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
             throw MarshalException.unrepresentable(refusal + ": " + firstLine(e), e);
         }
         if (difference != null) {
-            throw MarshalException.unrepresentable(refusal + ": " + difference
-                    + ". Declare the exact type with its type arguments, annotate a base type with @JsonTypeInfo,"
-                    + " or exclude the field with transient or @JsonIgnore", null);
+            throw MarshalException.unrepresentable(
+                    refusal + ": " + difference
+                            + ". Declare the exact type with its type arguments, annotate a base type with @JsonTypeInfo,"
+                            + " or exclude the field with transient or @JsonIgnore",
+                    null);
         }
         return new EncodingWriter(Tag.JSON, json.length + 63)
                 .writeNested(StringCodec.encode(type.getTypeName()))

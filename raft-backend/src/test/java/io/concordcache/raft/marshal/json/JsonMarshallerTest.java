@@ -18,18 +18,29 @@ import io.concordcache.raft.marshal.StandardMarshaller;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.ZonedDateTime;
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collections;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Properties;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TimeZone;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,12 +115,7 @@ class JsonMarshallerTest {
     void rejectsValuesReadBackAsAnotherClass(JsonCodec codec) {
         JsonMarshaller json = json(codec, Object.class, Customer.class, declared(0), declared(2), declared(3));
         for (Object value : List.of(
-                new Premium(),
-                List.of(new Premium()),
-                Map.of("a", new Label("a")),
-                Map.of("a", 5L),
-                Map.of("a", Set.of(1)),
-                Set.of(List.of(new Premium())))) {
+                new Premium(), List.of(new Premium()), Map.of("a", new Customer()), Set.of(List.of(new Premium())))) {
             assertThatThrownBy(() -> json.marshal(value))
                     .isInstanceOf(MarshalException.class)
                     .hasMessageContaining("would be read as");
@@ -287,10 +293,105 @@ class JsonMarshallerTest {
         Box shared = new Box<>(5L);
         Meeting meeting = new Meeting(Calendar.getInstance(TimeZone.getTimeZone("Europe/London")));
         JsonMarshaller json = json(codec, Paged.class, List.class, Boxes.class, Meeting.class);
-        assertThat(List.of(paged, new Boxes(shared, shared), meeting))
+        assertThat(((Paged) json.unmarshal(json.marshal(paged))).total).isEqualTo(500);
+        assertThat(List.of(new Boxes(shared, shared), meeting))
+                .allSatisfy(
+                        value -> assertThat(json.unmarshal(json.marshal(value))).isEqualTo(value));
+    }
+
+    /** Not serializable, so JSON is its only encoding. */
+    static class Parts {
+        Map<String, Integer> row;
+        Map<String, Integer> byIdentity;
+        HashMap<String, Integer> columns;
+        HashSet<String> names;
+        HashSet<Parts> children;
+        Queue<Integer> queue;
+        Properties properties;
+        Timestamp time;
+        AtomicReference<Object> reference = new AtomicReference<>(1);
+        Map.Entry<String, Object> entry;
+        Object number;
+    }
+
+    private static Map<String, Integer> caseInsensitiveRow() {
+        Map<String, Integer> row = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        row.put("ID", 1);
+        return Collections.unmodifiableMap(row);
+    }
+
+    private static Parts withNumber(Object number) {
+        Parts parts = new Parts();
+        parts.number = number;
+        return parts;
+    }
+
+    @ParameterizedTest
+    @FieldSource("CODECS")
+    void aPartThatWouldBehaveDifferentlyIsRefused(JsonCodec codec) {
+        JsonMarshaller json = json(codec, Parts.class);
+        Properties defaults = new Properties();
+        defaults.setProperty("a", "b");
+        Map<String, Consumer<Parts>> changes = Map.of(
+                "row", value -> value.row = caseInsensitiveRow(),
+                "byIdentity", value -> value.byIdentity = new IdentityHashMap<>(Map.of("a", 1)),
+                "columns",
+                        value -> value.columns =
+                                new LinkedHashMap<>(new TreeMap<>(Map.of("a", 1, "b", 2)).descendingMap()),
+                "names", value -> value.names = new LinkedHashSet<>(List.of("b", "a")),
+                "children", value -> value.children = new HashSet<>(List.of(withNumber(1), withNumber(1L))),
+                "queue", value -> value.queue = new PriorityQueue<>(List.of(1, 3, 2)),
+                "properties", value -> value.properties = new Properties(defaults),
+                "time", value -> value.time = Timestamp.valueOf("2026-01-01 10:00:00.123456"),
+                "reference", value -> value.reference = new AtomicReference<>(5L),
+                "entry", value -> value.entry = new AbstractMap.SimpleEntry<>("a", 5L));
+        assertThat(changes.keySet()).allSatisfy(field -> {
+            Parts value = new Parts();
+            changes.get(field).accept(value);
+            assertThatThrownBy(() -> json.marshal(value))
+                    .hasMessageContaining("(in " + field + ")")
+                    .matches(e -> ((MarshalException) e).isUnrepresentable());
+        });
+    }
+
+    @ParameterizedTest
+    @FieldSource("CODECS")
+    void partsThatBehaveAlikeRemainJson(JsonCodec codec) {
+        Parts value = new Parts();
+        value.row = new TreeMap<>(Map.of("id", 1, "ID", 2));
+        value.columns = new HashMap<>(Map.of("a", 1, "b", 2));
+        value.children = new HashSet<>();
+        for (int i = 0; i < 100; i++) {
+            value.children.add(withNumber(List.of(i / 2)));
+        }
+        value.time = Timestamp.valueOf("2026-01-01 10:00:00.123");
+        assertThat(StoredValueFormatter.of(json(codec, Parts.class).marshal(value)))
+                .startsWith("{");
+    }
+
+    @ParameterizedTest
+    @FieldSource("CODECS")
+    void aValueThatJsonWouldChangeGetsTheStandardForm(JsonCodec codec) {
+        JsonMarshaller json = json(codec, declared(2));
+        assertThat(List.of(Map.of("a", 5L), Map.of("a", new Label("a")), Map.of("a", Set.of(1)), caseInsensitiveRow()))
+                .allSatisfy(value -> assertThat(json.marshal(value)).isEqualTo(STANDARD.marshal(value)));
+    }
+
+    record Account(@JsonIgnore String password, Object id) {}
+
+    @ParameterizedTest
+    @FieldSource("CODECS")
+    void anIgnoredFieldIsNeverStoredInTheStandardForm(JsonCodec codec) {
+        JsonMarshaller json = json(codec, Account.class, Login.class, declared(2));
+        Login login = new Login("secret");
+        assertThat(List.of(new Account("secret", 5L), login, Map.of("a", login), Map.of("a", new Box<>(login))))
                 .allSatisfy(
                         value -> assertThatThrownBy(() -> json.marshal(value)).hasMessageContaining("would be read"));
     }
+
+    record Login(
+            @JsonProperty(access = JsonProperty.Access.WRITE_ONLY)
+            String password) {}
 
     /** Mimics Lombok's {@code @Value} and Kotlin's data classes. */
     static final class Immutable {
