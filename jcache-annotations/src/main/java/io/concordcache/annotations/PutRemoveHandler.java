@@ -139,15 +139,13 @@ final class PutRemoveHandler<A extends Annotation> {
 
         private void remove(CacheTarget from, @Nullable Object removed) {
             CacheTransaction transaction = transaction();
-            if (transaction != null) {
-                var unused = transaction.evict(
-                        from, removed, method.afterInvocation() ? Eviction.AFTER_WRITES : Eviction.ANY_TIME);
-                return;
-            }
-            var unused = from.remove(removed);
             if (!method.afterInvocation()) {
-                call.recordEarlyEviction(from, removed);
+                call.recordEarlyEviction(transaction, from, removed);
             }
+            var unused = transaction == null
+                    ? from.remove(removed)
+                    : transaction.evict(
+                            from, removed, method.afterInvocation() ? Eviction.AFTER_WRITES : Eviction.ANY_TIME);
         }
 
         void invalidate() {

@@ -42,15 +42,10 @@ final class TransactionScopes {
     @Nullable
     CacheTransaction join(Cache<?, ?> cache) {
         CacheManager manager = cache.getCacheManager();
-        if (manager == null) { // as JSR-107 allows
-            return join();
+        if (manager != null) { // null is allowed by JSR-107
+            coordinator.register(manager);
         }
-        coordinator.register(manager);
-        CacheTransaction scope = join();
-        if (scope != null) {
-            scope.uses(manager);
-        }
-        return scope;
+        return join();
     }
 
     /** Returns the state of the calling thread's transaction, or null outside a transaction. */

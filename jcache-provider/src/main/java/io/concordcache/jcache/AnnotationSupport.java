@@ -36,6 +36,11 @@ public final class AnnotationSupport {
         return open.client.backdated(mark == null ? open.client.loadStamp() : cache.stampAt(mark), age);
     }
 
+    /** Returns the mark of an earlier {@link System#nanoTime}. */
+    public static LoadMark markAt(long nanos) {
+        return new LoadMark(null, nanos);
+    }
+
     public Load<Object> beginLoadAt(Object key, long stamp) {
         return cache.beginLoadAt(key, stamp);
     }

@@ -143,7 +143,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
      */
     public LoadMark mark() {
         NodeRegistry.Node open = pendingStore.nodeIfOpen();
-        return new LoadMark(open == null ? null : open.store());
+        return new LoadMark(open == null ? null : open.store(), System.nanoTime());
     }
 
     private DefinitionPoller poller() {

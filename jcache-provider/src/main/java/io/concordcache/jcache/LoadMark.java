@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @see ConcordCache#beginLoadSince
  */
 public final class LoadMark {
-    private final long nanos = System.nanoTime();
+    private final long nanos;
     private final @Nullable CacheStore store;
     private final LongUnaryOperator stamps;
 
     /** @param store null if it is not ready yet */
-    LoadMark(@Nullable CacheStore store) {
+    LoadMark(@Nullable CacheStore store, long nanos) {
+        this.nanos = nanos;
         this.store = store;
         this.stamps = store == null ? cacheId -> 0 : store.loadStamps();
     }

@@ -26,6 +26,7 @@ public final class AnnotatedCall {
     private final TransactionCoordinator coordinator;
     private final Description description;
     private final List<TargetKey> earlyEvictions = new ArrayList<>();
+    private final List<Runnable> discards = new ArrayList<>();
     private @Nullable CacheTransaction enclosing;
     private @Nullable CacheTransaction upcoming;
     private @Nullable CacheTransaction own;
@@ -53,9 +54,17 @@ public final class AnnotatedCall {
         return upcoming;
     }
 
-    /** Records an immediate eviction before the method. The method's transactions repeat it: all of them for a key, the first for a clear. */
-    public void recordEarlyEviction(CacheTarget target, @Nullable Object key) {
-        earlyEvictions.add(new TargetKey(target, key));
+    /**
+     * Records an eviction before the method. What the method loads in that transaction may precede its writes, and is not cached.
+     *
+     * @param transaction null for an immediate eviction, which the method's transactions repeat: all of them for a key, the first for a clear
+     */
+    public void recordEarlyEviction(@Nullable CacheTransaction transaction, CacheTarget target, @Nullable Object key) {
+        if (transaction == null) {
+            earlyEvictions.add(new TargetKey(target, key));
+        } else if (key == null) {
+            discards.add(() -> transaction.discardLoads(target, null));
+        }
     }
 
     /** Call just before the method, and {@link #exit} just after it. */
@@ -66,6 +75,7 @@ public final class AnnotatedCall {
 
     public void exit() {
         coordinator.pop();
+        discards.forEach(Runnable::run);
     }
 
     /** Returns whether the method has returned from its own transaction after a rollback, so that its result must not be cached. */
@@ -88,7 +98,11 @@ public final class AnnotatedCall {
     }
 
     void afterBegin(CacheTransaction inner) {
-        earlyEvictions.forEach(eviction -> inner.reserve(eviction.target(), eviction.key()));
+        earlyEvictions.removeIf(eviction -> eviction.target().hasDirectPuts());
+        for (TargetKey eviction : earlyEvictions) {
+            inner.reserve(eviction.target(), eviction.key());
+            recordEarlyEviction(inner, eviction.target(), eviction.key());
+        }
         earlyEvictions.removeIf(eviction -> eviction.key() == null);
     }
 
@@ -99,13 +113,20 @@ public final class AnnotatedCall {
     }
 
     void beforeCommit(CacheTransaction inner, @Nullable String name) {
-        if (description.owns(name)) {
+        discards.forEach(Runnable::run);
+        boolean isOwn = description.owns(name);
+        if (isOwn) {
             enclosing = null; // it is suspended, and its outcome does not matter
             isRolledBack = false;
         }
         CacheTransaction holder = enclosing == null ? ownTransaction() : enclosing;
         List<TargetKey> reserved = new ArrayList<>();
         description.predictChanges((target, key) -> {
+            if (isOwn) {
+                holder.adopt(inner, target);
+            } else if (target.hasDirectPuts()) {
+                return; // the method may still fail, or read the entry
+            }
             holder.reserve(target, key);
             reserved.add(new TargetKey(target, key));
         });

@@ -30,6 +30,7 @@ public interface CacheAccess {
     /**
      * The right to refresh an entry.
      *
+     * @param load is current while the old entry is in place
      * @param end gives it up; receives the failure of the method, or null
      */
     record Refresh(Load load, Consumer<@Nullable Throwable> end) {}
@@ -59,6 +60,9 @@ public interface CacheAccess {
 
         /** Returns a test that nobody else has changed an absent key after the timestamp. */
         BooleanSupplier watch(Object id, long stamp);
+
+        /** Returns whether the store has soft locks, without which it cannot tell a clear of this update from the writes of others. */
+        boolean hasLock();
 
         /** Extends the lock if it would expire soon. */
         void renew();

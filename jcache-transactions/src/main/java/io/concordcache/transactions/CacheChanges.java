@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,10 @@ final class CacheChanges {
     private final CacheAccess.Update update;
     private final Map<Object, Removal> removals = new LinkedHashMap<>();
     private final Map<Object, Value> values = new LinkedHashMap<>();
+
+    /** The loads that were stored at once, because the cache cannot guard them. A rollback removes them. */
+    private final List<Object> unguardedKeys = new ArrayList<>();
+
     private long loadedBytes;
 
     CacheChanges(CacheTarget target, CacheAccess access, long began) {
@@ -144,11 +149,23 @@ final class CacheChanges {
         if (mayBeStale || (own != null && !(own instanceof Loaded)) || loadedBytes > MAX_LOADED_BYTES) {
             return false;
         }
+        if (load.sourceStamp() == 0 && removal == null) {
+            // At the commit, it could overwrite any eviction since the load.
+            loadedBytes += LOAD_OVERHEAD_BYTES;
+            unguardedKeys.add(load.key());
+            return store.getAsBoolean();
+        }
         CacheAccess.Snapshot snapshot = access.snapshot(value);
         loadedBytes += snapshot.bytes() + LOAD_OVERHEAD_BYTES;
         values.put(
                 load.id(),
-                new Loaded(value, snapshot, load.sourceStamp(), update.watch(load.id(), load.stamp()), store));
+                new Loaded(
+                        value,
+                        snapshot,
+                        load.sourceStamp(),
+                        Objects.requireNonNullElseGet(
+                                load.isUnrefreshed(), () -> update.watch(load.id(), load.stamp())),
+                        store));
         update.renew();
         return true;
     }
@@ -163,11 +180,12 @@ final class CacheChanges {
     }
 
     /**
-     * Forgets the values that a rollback to a savepoint may have made wrong; earlier objects may have been changed since. Returns the keys of the
-     * dropped direct puts, each of which may have replaced an earlier one.
+     * Forgets the values that a rollback to a savepoint may have made wrong; earlier objects may have been changed since. Returns the keys to evict: of
+     * unguarded loads, and of dropped direct puts, each of which may have replaced an earlier one.
      */
     List<Object> rollBackTo(long sequence) {
-        List<Object> dropped = new ArrayList<>();
+        List<Object> dropped = new ArrayList<>(unguardedKeys);
+        unguardedKeys.clear();
         values.values()
                 .removeIf(own -> own instanceof DeferredPut put
                         ? put.sequence > sequence && dropped.add(put.key)
@@ -177,6 +195,10 @@ final class CacheChanges {
 
     void renew() {
         update.renew();
+    }
+
+    List<Object> unguardedKeys() {
+        return unguardedKeys;
     }
 
     /** Returns the removed keys; null stands for all. */
@@ -205,6 +227,7 @@ final class CacheChanges {
         } else if (own instanceof Loaded loaded
                 && removals.containsKey(ALL)
                 && !removals.containsKey(id)
+                && update.hasLock()
                 && !access.writesThrough()
                 && loaded.snapshot.isUnchanged()) {
             update.fill(id, loaded.value, loaded.stamp);

@@ -62,6 +62,11 @@ public abstract class CacheTarget {
 
     protected abstract void invalidateLater(@Nullable Object key);
 
+    /** Returns whether the application puts values itself, which it may be unable to load again. They are not evicted as a precaution. */
+    protected boolean hasDirectPuts() {
+        return false;
+    }
+
     /** Receives a failure at the end of a transaction, and throws it unless the application tolerates it. */
     protected void report(@Nullable Object key, RuntimeException failure) {
         throw failure;

@@ -16,7 +16,6 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.cache.Cache;
-import javax.cache.CacheManager;
 import javax.cache.event.CacheEntryListenerException;
 import javax.cache.integration.CacheWriterException;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +51,7 @@ public final class CacheTransaction {
         ROLLED_BACK
     }
 
-    /** @param value null for a miss */
+    /** The transaction's own view of a key; the value is null for a miss. */
     public record Lookup(@Nullable Object value) {}
 
     private final ReadMark began;
@@ -121,11 +120,6 @@ public final class CacheTransaction {
         return access.stamp(began, snapshotAge);
     }
 
-    /** Call before a method runs whose value will be put into a cache of this manager. */
-    public void uses(CacheManager manager) {
-        var unused = began.of(manager);
-    }
-
     private CacheChanges changesOf(CacheTarget target, CacheAccess access) {
         isEmpty = false;
         return caches.computeIfAbsent(
@@ -185,14 +179,31 @@ public final class CacheTransaction {
         });
     }
 
-    /** Records that the caller has just stored a value for all, so that the transaction's earlier changes do not undo it. */
-    public void recordStored(Cache<?, ?> cache, Object key) {
-        runLocked(() -> {
-            CacheChanges changes = caches.get(cache);
-            if (changes != null) {
-                changes.recordStored(key);
-            }
-        });
+    /** Runs a put that stores its value for all, and returns whether it did. The transaction's earlier changes do not undo it. */
+    boolean storeNow(CacheTarget target, Object key, BooleanSupplier put) {
+        return locked(
+                () -> { // so that a renewal does not remove it
+                    boolean isStored = put.getAsBoolean();
+                    if (isStored) {
+                        changesIn(target).forEach(changes -> changes.recordStored(key));
+                    }
+                    return isStored;
+                });
+    }
+
+    private List<CacheChanges> changesIn(CacheTarget target) {
+        return caches.values().stream()
+                .filter(changes -> changes.target().equals(target))
+                .toList();
+    }
+
+    /** Takes over the lock that a committing transaction has in a cache, with its values, so that the two do not refuse each other's. */
+    void adopt(CacheTransaction from, CacheTarget target) {
+        runLocked(() -> from.runLocked(() -> from.caches
+                .entrySet()
+                .removeIf(each -> each.getValue().target().equals(target)
+                        && !each.getValue().removedKeys().isEmpty()
+                        && caches.putIfAbsent(each.getKey(), each.getValue()) == null)));
     }
 
     private boolean change(CacheTarget target, @Nullable Object key, BiPredicate<CacheChanges, CacheAccess> change) {
@@ -290,8 +301,8 @@ public final class CacheTransaction {
      * @return the first failure that the application does not tolerate, which has been logged; null if there is none
      */
     public @Nullable RuntimeException complete(boolean isCommitted) {
-        lock.lock();
         boolean wasInterrupted = Thread.interrupted();
+        lock.lock();
         try {
             if (hasEnded()) {
                 return null;
@@ -310,6 +321,9 @@ public final class CacheTransaction {
     private Map<TargetKey, RuntimeException> finish(boolean isCommitted) {
         Map<TargetKey, RuntimeException> failures = new LinkedHashMap<>();
         for (CacheChanges changes : caches.values()) {
+            if (!isCommitted) {
+                changes.unguardedKeys().forEach(key -> unconfirmed.add(new TargetKey(changes.target(), key)));
+            }
             try {
                 changes.release(isCommitted);
             } catch (CacheEntryListenerException e) {

@@ -84,7 +84,14 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
 
     @Override
     public long stamp(@Nullable ReadMark mark, Duration age) {
-        return support.stampAt(mark == null ? null : (LoadMark) mark.of(cache.getCacheManager()), age);
+        if (mark == null) {
+            return support.stampAt(null, age);
+        }
+        return support.stampAt(
+                mark.of(cache.getCacheManager()) instanceof LoadMark exact
+                        ? exact
+                        : AnnotationSupport.markAt(mark.nanos()),
+                age);
     }
 
     @Override
@@ -122,7 +129,7 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
                     Bytes bytes = support.codec().value(value);
                     return () -> claim.store(bytes, since);
                 },
-                () -> false);
+                claim::isCurrent);
         return new Refresh(load, failure -> {
             if (failure != null) {
                 claim.failed(failure);
@@ -156,6 +163,11 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
             public BooleanSupplier watch(Object id, long since) {
                 BooleanSupplier watch = update.watch((Bytes) id, since);
                 return () -> !support.hasDeferredInvalidations() && watch.getAsBoolean();
+            }
+
+            @Override
+            public boolean hasLock() {
+                return update.hasLock();
             }
 
             @Override

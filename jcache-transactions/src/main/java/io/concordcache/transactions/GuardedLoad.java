@@ -2,6 +2,7 @@ package io.concordcache.transactions;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,7 +26,8 @@ public final class GuardedLoad {
      * The start of a load in a transaction.
      *
      * @param stamp the load timestamp of that moment
-     * @param sourceStamp that of the oldest data that the transaction may see
+     * @param sourceStamp that of the oldest data that the transaction may see; 0 if the cache cannot guard loads
+     * @param isUnrefreshed for a refresh, whether the old entry is still in place
      */
     record Start(
             CacheTransaction transaction,
@@ -34,7 +36,9 @@ public final class GuardedLoad {
             Object id,
             long sequence,
             long stamp,
-            long sourceStamp) {}
+            long sourceStamp,
+            Object key,
+            @Nullable BooleanSupplier isUnrefreshed) {}
 
     /** The key that a caller has looked up, and its transaction, if any. */
     public record Request(
@@ -48,12 +52,12 @@ public final class GuardedLoad {
 
         /** Begins a load of a source that is read from now on, or was read since the mark. */
         public GuardedLoad begin(@Nullable ReadMark since) {
-            return new GuardedLoad(this, access.beginLoad(key, sourceStamp(since)), since, failure -> {});
+            return new GuardedLoad(this, access.beginLoad(key, sourceStamp(since)), since, null);
         }
 
         /** Like {@link #begin}, for a value that is not passed to a cache writer. */
         public GuardedLoad beginReadThrough() {
-            return new GuardedLoad(this, access.beginReadThrough(key, sourceStamp(null)), null, failure -> {});
+            return new GuardedLoad(this, access.beginReadThrough(key, sourceStamp(null)), null, null);
         }
 
         /** After a hit: returns a load if this caller is to refresh the entry, and must then call {@link GuardedLoad#endRefresh}. */
@@ -81,13 +85,13 @@ public final class GuardedLoad {
     private final CacheAccess.Load load;
     private final @Nullable Start start;
     private final boolean wasPrivate;
-    private final Consumer<@Nullable Throwable> endRefresh;
+    private final @Nullable Consumer<@Nullable Throwable> endRefresh;
 
     private GuardedLoad(
             Request request,
             CacheAccess.Load load,
             @Nullable ReadMark since,
-            Consumer<@Nullable Throwable> endRefresh) {
+            @Nullable Consumer<@Nullable Throwable> endRefresh) {
         this.load = load;
         this.endRefresh = endRefresh;
         CacheTransaction transaction = request.transaction;
@@ -102,7 +106,9 @@ public final class GuardedLoad {
                         access.id(request.key),
                         since == null ? transaction.sequence() : 0,
                         access.stamp(since, Duration.ZERO),
-                        transaction.sourceStamp(access));
+                        transaction.sourceStamp(access),
+                        request.key,
+                        endRefresh == null ? null : load.isCurrent());
     }
 
     /** Stores the value unless it may be stale; if it {@link #isPrivate}, at the commit. Returns false if it was refused. Blocks. */
@@ -134,9 +140,9 @@ public final class GuardedLoad {
         return !wasPrivate && !isPrivate() && load.isCurrent().getAsBoolean();
     }
 
-    /** @param failure that of the method, or null */
+    /** Lets others refresh the entry. Counts the method's failure, unless it is null. */
     public void endRefresh(@Nullable Throwable failure) {
-        endRefresh.accept(failure);
+        Objects.requireNonNull(endRefresh).accept(failure);
     }
 
     public static void warnOfAsynchronousRefresh(String cache, AtomicBoolean hasWarned) {

@@ -117,6 +117,11 @@ record StandardAccess(Cache<Object, Object> cache) implements CacheAccess {
             }
 
             @Override
+            public boolean hasLock() {
+                return false;
+            }
+
+            @Override
             public void renew() {
                 // there is no lock
             }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,8 @@ public final class TransactionCoordinator {
 
     private final Duration snapshotAge;
     private final Set<CacheManager> managers = new CopyOnWriteArraySet<>();
+
+    @SuppressWarnings("ThreadLocalUsage") // one for each application
     private final ThreadLocal<@Nullable Frame> running = new ThreadLocal<>();
 
     /** @param snapshotAge how old the data of a load may be, if its transaction may have begun unnoticed */
@@ -67,6 +70,17 @@ public final class TransactionCoordinator {
 
     public void afterRollback(@Nullable String name) {
         forEachCall(call -> call.afterRollback(name));
+    }
+
+    /** Runs a direct put that takes effect at once, and returns whether it stored its value. No earlier lock of this thread undoes it. */
+    public boolean storeNow(@Nullable CacheTransaction current, CacheTarget target, Object key, BooleanSupplier put) {
+        BooleanSupplier guarded = current == null ? put : () -> current.storeNow(target, key, put);
+        for (Frame frame = running.get(); frame != null; frame = frame.caller) {
+            CacheTransaction holder = frame.call.transaction();
+            BooleanSupplier inner = guarded;
+            guarded = holder == null ? inner : () -> holder.storeNow(target, key, inner);
+        }
+        return guarded.getAsBoolean();
     }
 
     public void afterPut(CacheTarget target, Object key) {

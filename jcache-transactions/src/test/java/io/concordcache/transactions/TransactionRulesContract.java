@@ -259,6 +259,29 @@ public abstract class TransactionRulesContract {
         });
 
         assertThat(read(key, "new")).isEqualTo("new");
+        writers().forEach((name, write) -> {
+            String other = newKey();
+            write.accept(other, () -> methods.get(other, () -> "old"));
+
+            assertThat(read(other, "new")).as(name).isEqualTo("new");
+        });
+    }
+
+    @Test
+    public void aRefreshInATransactionIsStoredAtItsCommit() {
+        String key = newKey();
+        methods.getRefreshed(key, () -> "first");
+        Supplier<Object> hitOnly = () -> {
+            throw new IllegalStateException("not a hit");
+        };
+        methods.newTransaction(() -> {
+            await().pollInSameThread()
+                    .until(() -> methods.getRefreshed(key, () -> "second").equals("second"));
+            assertThat(methods.getRefreshed(key, hitOnly)).isEqualTo("second");
+            elsewhere(() -> assertThat(methods.getRefreshed(key, hitOnly)).isEqualTo("first"));
+        });
+
+        assertThat(methods.getRefreshed(key, hitOnly)).isEqualTo("second");
     }
 
     @Test
@@ -278,8 +301,9 @@ public abstract class TransactionRulesContract {
 
     @Test
     public void aClearDoesNotCancelLaterPutsAndLoads() {
+        Consumer<Runnable> early = methods::transactionalClearEarly; // its loads may precede its writes
         for (Consumer<Runnable> afterClear : List.<Consumer<Runnable>>of(
-                methods::transactionalClearEarly,
+                early,
                 body -> methods.newTransaction(() -> {
                     methods.clear(NOTHING);
                     body.run();
@@ -298,7 +322,9 @@ public abstract class TransactionRulesContract {
             });
 
             assertThat(runs).hasValue(1);
-            assertThat(keys.subList(0, 2)).map(this::read).containsExactly(MISS, 1);
+            assertThat(keys.subList(0, 2))
+                    .map(this::read)
+                    .containsExactly(MISS, afterClear != early && hasSoftLocks() ? 1 : MISS);
             assertThat(keys.subList(2, 22)).map(this::read).containsOnly("new");
         }
     }

@@ -69,6 +69,10 @@ public abstract sealed class CacheUpdate permits SoftLockedUpdate, UnlockedUpdat
         kept.add(key);
     }
 
+    public final boolean hasLock() {
+        return this instanceof SoftLockedUpdate;
+    }
+
     /** Extends the protection if it would end soon. */
     public abstract void renew();
 

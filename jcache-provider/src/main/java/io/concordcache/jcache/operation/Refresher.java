@@ -129,6 +129,12 @@ public final class Refresher<K, V> {
             return replace(key, value, condition(stamp));
         }
 
+        /** Returns whether the entry is unchanged. */
+        public boolean isCurrent() {
+            Entry now = client.get(key, null);
+            return now != null && now.version() == version;
+        }
+
         public void failed(Throwable cause) {
             recordFailure(key, version, cause);
         }

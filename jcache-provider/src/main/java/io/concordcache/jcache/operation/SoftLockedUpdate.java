@@ -13,9 +13,11 @@ import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -35,6 +37,10 @@ final class SoftLockedUpdate extends CacheUpdate {
 
     private final LongSupplier nanoTime;
     private final Runnable onFailure;
+
+    /** The keys whose lock was rejected, for example because they are too large. They are only removed. */
+    private final Set<Bytes> unlockable = new HashSet<>();
+
     private LockId id = newId();
 
     /** When all keys were last locked. A command restarts the TTL only on the shards that it reaches. */
@@ -55,7 +61,13 @@ final class SoftLockedUpdate extends CacheUpdate {
 
     @Override
     int removeKey(Bytes key) {
-        Outcome outcome = begin(false, List.of(key));
+        Outcome outcome;
+        try {
+            outcome = begin(false, List.of(key));
+        } catch (CacheRejectedException e) {
+            unlockable.add(key);
+            return removeNow(List.of(key));
+        }
         if (!outcome.held()) {
             return lockAll();
         }
@@ -80,7 +92,9 @@ final class SoftLockedUpdate extends CacheUpdate {
         long started = nanoTime.getAsLong();
         int removed = wholeCache
                 ? sweep(this::lock)
-                : lock(keys.stream().filter(key -> !kept.contains(key)).toList());
+                : lock(keys.stream()
+                        .filter(key -> !kept.contains(key) && !unlockable.contains(key))
+                        .toList());
         if (wholeCache) {
             removed += (removed == 0 ? lock(List.of()) : 0) + sweep(this::lock);
         }

@@ -102,6 +102,8 @@ public final class WritePipeline {
             check(write);
         } else if (command instanceof Command.Batch batch) {
             batch.writes().forEach(this::check);
+        } else if (command instanceof Command.BeginUpdate begin && !begin.wholeCache()) {
+            begin.keys().forEach(this::checkKey);
         } else if (command instanceof Command.EndUpdate end) {
             end.writes().forEach(this::check);
         } else if (command instanceof Command.SoftLock lock) {

@@ -103,7 +103,7 @@ public sealed interface Command {
 
         @Override
         public void touches(Touched touched) {
-            boolean isCheck = when instanceof Condition.AbsentUnderSoftLock
+            boolean isCheck = (when instanceof Condition.AbsentUnderSoftLock || when instanceof Condition.AbsentSince)
                     && then instanceof Mutation.Touch
                     && returning == Returning.NOTHING;
             if (!isCheck) { // which must not invalidate its sender's cached miss

@@ -82,6 +82,7 @@ final class AsyncLoadCoordinator {
         return AsyncLoadCoordinator.<@Nullable Object>compose(call.executor, () -> attempt(call));
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the nested future is composed
     private CompletableFuture<@Nullable Object> attempt(Call call) {
         ValueWrapper hit = cache.find(call.key, call.transaction);
         if (hit != null) {

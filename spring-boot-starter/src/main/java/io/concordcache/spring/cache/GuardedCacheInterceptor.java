@@ -65,7 +65,7 @@ final class GuardedCacheInterceptor extends CacheInterceptor {
                         .toList();
     }
 
-    static boolean needsResult(String expression) {
+    private static boolean needsResult(String expression) {
         return expression.contains("#result");
     }
 

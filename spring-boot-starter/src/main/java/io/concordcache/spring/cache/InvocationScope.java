@@ -11,6 +11,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
@@ -43,6 +44,8 @@ final class InvocationScope implements AnnotatedCall.Description {
     private @Nullable AnnotatedCall call;
     private @Nullable Result result;
     private @Nullable BiConsumer<CacheTarget, @Nullable Object> prediction;
+    private boolean hasThrown;
+    private boolean mayOwnTransaction;
     private boolean hasChanges;
     private boolean hasEarlyChanges;
     private boolean hasFailedRefresh;
@@ -97,7 +100,10 @@ final class InvocationScope implements AnnotatedCall.Description {
 
     private AnnotatedCall call() {
         if (call == null) {
-            call = new AnnotatedCall(transactions.coordinator(), transactions.current(), this);
+            CacheTransaction enclosing = transactions.current();
+            mayOwnTransaction =
+                    enclosing == null || transactions.suspendsTransaction(method, AopUtils.getTargetClass(target));
+            call = new AnnotatedCall(transactions.coordinator(), enclosing, this);
         }
         return call;
     }
@@ -164,16 +170,27 @@ final class InvocationScope implements AnnotatedCall.Description {
         }
     }
 
-    void captureResult(Method returning, @Nullable Object value) {
-        if (returning.equals(method)) {
+    /** Calls the method from inside its transaction, and records how it ended. */
+    @Nullable
+    Object capture(MethodInvocation invocation) throws Throwable {
+        if (!invocation.getMethod().equals(method)) {
+            return invocation.proceed();
+        }
+        hasThrown = false; // it may be retried
+        try {
+            Object value = invocation.proceed();
             result = new Result(value);
+            return value;
+        } catch (Throwable e) {
+            hasThrown = true;
+            throw e;
         }
     }
 
     @Override
     public void predictChanges(BiConsumer<CacheTarget, @Nullable Object> changes) {
         // Spring resolves the cache of a JSR-107 annotation only when it changes it.
-        if (writes == null ? hasEarlyChanges : !hasChanges) {
+        if (writes == null ? hasEarlyChanges : !hasChanges || hasThrown) {
             return;
         }
         InvocationScope inner = CURRENT.get();
@@ -190,8 +207,9 @@ final class InvocationScope implements AnnotatedCall.Description {
     /** Spring names a transaction after the class and method that began it. */
     @Override
     public boolean owns(@Nullable String transactionName) {
-        return ClassUtils.getQualifiedMethodName(method, AopUtils.getTargetClass(target))
-                .equals(transactionName);
+        return mayOwnTransaction
+                && ClassUtils.getQualifiedMethodName(method, AopUtils.getTargetClass(target))
+                        .equals(transactionName);
     }
 
     boolean isRolledBack() {
@@ -218,8 +236,8 @@ final class InvocationScope implements AnnotatedCall.Description {
     void evict(CacheTarget cache, @Nullable Object key) {
         CacheTransaction transaction = transactionOfChange();
         boolean isEarly = isInCall() && phase == Phase.BEFORE_METHOD;
-        if (transaction == null && isEarly) {
-            call().recordEarlyEviction(cache, key);
+        if (isEarly) {
+            call().recordEarlyEviction(transaction, cache, key);
         }
         if (transaction == null && writes != null) {
             transaction = writes.evictionGroup(transactions.coordinator());

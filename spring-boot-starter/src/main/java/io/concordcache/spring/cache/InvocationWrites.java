@@ -179,10 +179,7 @@ final class InvocationWrites {
             return stage.whenComplete((value, failure) -> endEvictions())
                     .thenCompose(value -> drain().<@Nullable Object>thenApply(done -> value));
         }
-        return ReactorSupport.completingAfter(result, () -> {
-            endEvictions();
-            return drain();
-        });
+        return ReactorSupport.completingAfter(result, this::endEvictions, this::drain);
     }
 
     private void throwFailure() {

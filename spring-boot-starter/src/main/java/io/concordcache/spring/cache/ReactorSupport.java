@@ -29,13 +29,28 @@ final class ReactorSupport {
     }
 
     /** A publisher that completes after the writes that its source has caused; a {@link Mono} also emits after them. */
-    static Object completingAfter(Object result, Supplier<CompletableFuture<Void>> writes) {
-        Mono<Void> written = Mono.defer(() -> Mono.fromFuture(writes.get(), true));
+    static Object completingAfter(Object result, Runnable flush, Supplier<CompletableFuture<Void>> writes) {
+        Mono<Void> written = Mono.defer(() -> {
+            flush.run();
+            return Mono.fromFuture(writes.get(), true);
+        });
         if (result instanceof Mono<?> mono) {
-            return mono.delayUntil(value -> written).switchIfEmpty(written.then(Mono.empty()));
+            return mono.doOnSuccess(value -> flush.run())
+                    .doOnError(failure -> flush.run())
+                    .delayUntil(value -> written)
+                    .switchIfEmpty(written.then(Mono.empty()));
         }
         return result instanceof Publisher<?> publisher
-                ? Flux.<Object>from(publisher).concatWith(written.then(Mono.empty()))
+                ? Flux.<Object>from(publisher)
+                        .index((index, value) -> {
+                            if (index == 0) {
+                                flush.run(); // Spring evicts before the first element
+                            }
+                            return value;
+                        })
+                        .doOnError(failure -> flush.run())
+                        .doOnCancel(flush)
+                        .concatWith(written.then(Mono.empty()))
                 : result;
     }
 }

@@ -10,17 +10,13 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cache.interceptor.BeanFactoryCacheOperationSourceAdvisor;
 
 /**
- * Adds an innermost advice to the methods whose puts or evictions refer to {@code #result}, so that their keys are known before the method's
+ * Adds an innermost advice to the methods with puts or evictions, so that their result or exception is known before the method's
  * transaction commits. Has no order, so that it runs after the proxies are created.
  */
 public final class ResultCapturePostProcessor implements BeanPostProcessor {
     private static final MethodInterceptor CAPTURE = invocation -> {
-        Object result = invocation.proceed();
         InvocationScope scope = InvocationScope.current();
-        if (scope != null) {
-            scope.captureResult(invocation.getMethod(), result);
-        }
-        return result;
+        return scope == null ? invocation.proceed() : scope.capture(invocation);
     };
 
     @Override
@@ -34,9 +30,9 @@ public final class ResultCapturePostProcessor implements BeanPostProcessor {
 
                                 @Override
                                 public boolean matches(Method method, Class<?> targetClass) {
-                                    return interceptor.lateChanges(method, targetClass).stream()
-                                            .anyMatch(operation ->
-                                                    GuardedCacheInterceptor.needsResult(operation.toString()));
+                                    return !interceptor
+                                            .lateChanges(method, targetClass)
+                                            .isEmpty();
                                 }
                             },
                             CAPTURE));

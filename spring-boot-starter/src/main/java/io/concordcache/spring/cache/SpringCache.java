@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -44,6 +45,7 @@ final class SpringCache extends JCacheCache {
     private volatile @Nullable ConcordCache<?, ?> inspected;
 
     private volatile boolean needsRefreshes;
+    private volatile boolean hasDirectPuts;
 
     private final Executor pool;
     private final AsyncLoadCoordinator asyncLoads;
@@ -231,12 +233,16 @@ final class SpringCache extends JCacheCache {
     @Override
     public void put(Object key, @Nullable Object value) {
         CacheTransaction transaction = transaction();
-        if (transaction == null || transactions.isGuardedPut()) {
+        if (transaction != null && transactions.isGuardedPut()) {
             putGuarded(key, value, transaction);
-        } else if (isTransactionAware.getAsBoolean()) {
-            transaction.putAtCommit(target, key, beginPut(key, value, transaction));
-        } else if (target.put(key, beginPut(key, value, transaction))) {
-            recordStored(key, transaction);
+            return;
+        }
+        hasDirectPuts = true;
+        Object stored = beginPut(key, value, transaction);
+        if (transaction != null && isTransactionAware.getAsBoolean()) {
+            transaction.putAtCommit(target, key, stored);
+        } else {
+            var unused = transactions.coordinator().storeNow(transaction, target, key, () -> target.put(key, stored));
         }
     }
 
@@ -264,12 +270,6 @@ final class SpringCache extends JCacheCache {
         }
     }
 
-    private void recordStored(Object key, @Nullable CacheTransaction transaction) {
-        if (transaction != null && !transaction.isEmpty()) {
-            cache.run(opened -> transaction.recordStored(opened, key));
-        }
-    }
-
     /** Takes effect at once also in a transaction, as Spring specifies. */
     @Override
     public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
@@ -282,11 +282,13 @@ final class SpringCache extends JCacheCache {
             putGuarded(key, value, transaction);
             return null;
         }
-        ValueWrapper present = super.putIfAbsent(key, value);
-        if (present == null) {
-            recordStored(key, transaction);
-        }
-        return present;
+        hasDirectPuts = true;
+        AtomicReference<@Nullable ValueWrapper> present = new AtomicReference<>();
+        var unused = transactions.coordinator().storeNow(transaction, target, key, () -> {
+            present.set(super.putIfAbsent(key, value));
+            return present.get() == null;
+        });
+        return present.get();
     }
 
     @Override
@@ -339,6 +341,11 @@ final class SpringCache extends JCacheCache {
             } else {
                 deferred.invalidate(getName(), key);
             }
+        }
+
+        @Override
+        protected boolean hasDirectPuts() {
+            return hasDirectPuts;
         }
 
         @Override

@@ -18,6 +18,7 @@ import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /** Binds a {@link CacheTransaction} to each thread-bound transaction. Loaded only with Spring's transaction support. Thread-safe. */
 final class SpringTransactions {
@@ -37,6 +38,14 @@ final class SpringTransactions {
                                 TransactionDefinition.PROPAGATION_REQUIRES_NEW,
                                 TransactionDefinition.PROPAGATION_NESTED)
                         .contains(definition.getPropagationBehavior());
+    }
+
+    boolean suspendsTransaction(Method method, Class<?> targetClass) {
+        TransactionDefinition definition = attributes.getTransactionAttribute(method, targetClass);
+        return definition != null
+                && definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                && !ClassUtils.getQualifiedMethodName(method, targetClass)
+                        .equals(TransactionSynchronizationManager.getCurrentTransactionName());
     }
 
     /** If the bean is a transaction manager, joins each of its transactions before any query. */

@@ -12,6 +12,9 @@ import org.springframework.cache.interceptor.CacheOperationInvoker;
 
 /** One call of {@code get(key, loader)}. Callers of one key run their loaders one at a time, each on its own thread, and share only cached values. */
 final class SynchronizedLoad {
+    /** After waiting through this many refused loads, as of a soft-locked key, callers stop taking turns. */
+    private static final int MAX_REFUSALS = 2;
+
     private final SpringCache cache;
     private final ConcordCache<Object, Object> opened;
     private final GuardedLoad.Request request;
@@ -48,9 +51,15 @@ final class SynchronizedLoad {
     }
 
     private @Nullable Object getOrLoad() {
+        long refusedBefore = opened.loadStatistics().refused();
         while (true) {
             try {
-                return new AnnotationSupport(opened).getOrLoad(request.key(), this::loadForAll);
+                return new AnnotationSupport(opened)
+                        .getOrLoad(
+                                request.key(),
+                                () -> opened.loadStatistics().refused() - refusedBefore >= MAX_REFUSALS
+                                        ? null
+                                        : loadForAll());
             } catch (CacheLoaderException e) {
                 if (hasLed && e.getCause() instanceof Error error) {
                     throw error;

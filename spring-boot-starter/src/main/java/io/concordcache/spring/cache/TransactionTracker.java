@@ -71,6 +71,11 @@ final class TransactionTracker {
         return spring != null && spring.beginsTransaction(method, targetClass);
     }
 
+    /** Returns whether a call of the method is about to replace the current transaction with its own. */
+    boolean suspendsTransaction(Method method, Class<?> targetClass) {
+        return spring != null && spring.suspendsTransaction(method, targetClass);
+    }
+
     /** Returns whether the caller's put follows the rule of annotations: by the setting, or because it is that of an interceptor that Concord could not replace. */
     boolean isGuardedPut() {
         return guardsDirectPuts

@@ -10,8 +10,10 @@ import org.springframework.cache.annotation.CacheConfig;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.Caching;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import reactor.core.publisher.Flux;
 
 @CacheConfig(cacheNames = "prices")
 public class SpringMethods implements AnnotatedMethods {
@@ -172,5 +174,38 @@ public class SpringMethods implements AnnotatedMethods {
     @Cacheable(cacheNames = "pages", key = "#p0")
     public Object page(String key, Supplier<Object> body) {
         return body.get();
+    }
+
+    @CacheEvict(cacheNames = "counters", key = "#p0")
+    public void logIn(String user, Runnable body) {
+        body.run();
+    }
+
+    @Transactional(noRollbackFor = SecurityException.class)
+    @CacheEvict(cacheNames = "counters", key = "#p0")
+    public void transactionalLogIn(String user, Runnable body) {
+        body.run();
+    }
+
+    @Transactional
+    @Caching(evict = @CacheEvict(allEntries = true, beforeInvocation = true), put = @CachePut(key = "#p0"))
+    public Object clearAndPut(String key, Object value) {
+        return value;
+    }
+
+    @CachePut(key = "#p0")
+    public Object overloaded(String key, Runnable body) {
+        body.run();
+        return "uncommitted";
+    }
+
+    @Transactional(propagation = Propagation.REQUIRES_NEW)
+    public void overloaded() {}
+
+    @CacheEvict(
+            cacheNames = {"pages", "prices"},
+            key = "#p0")
+    public Flux<Integer> evictBothReactively(String key) {
+        return Flux.just(1, 2).hide();
     }
 }

@@ -13,10 +13,15 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
 import javax.cache.configuration.MutableConfiguration;
@@ -60,7 +65,7 @@ abstract class SpringRulesContract extends TransactionRulesContract {
 
     final AnnotationConfigApplicationContext startContext(ConcordCacheManager store, String... properties) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-        Stream.of("prices", "pages", "refreshed")
+        Stream.of("prices", "counters", "pages", "refreshed")
                 .filter(name -> store.getCache(name) == null)
                 .forEach(name -> store.createCache(name, new MutableConfiguration<>()));
         TestPropertyValues.of(properties).applyTo(context);
@@ -101,6 +106,15 @@ abstract class SpringRulesContract extends TransactionRulesContract {
         return caches.getCache("prices");
     }
 
+    /** Takes direct puts. */
+    private Cache counters() {
+        return caches.getCache("counters");
+    }
+
+    private Object counter(String key) {
+        return inBackground(() -> counters().get(key, Object.class)).join();
+    }
+
     @AfterEach
     void restoreDefaults() {
         caches.setTransactionAware(false);
@@ -109,17 +123,17 @@ abstract class SpringRulesContract extends TransactionRulesContract {
     @Test
     public void aDirectPutIsImmediateAndSurvivesTheTransaction() {
         for (Consumer<Runnable> transaction : List.<Consumer<Runnable>>of(methods::newTransaction, this::rollBack)) {
-            for (Consumer<String> before :
-                    List.<Consumer<String>>of(key -> {}, prices()::evict, key -> prices().clear())) {
+            for (Consumer<String> before : List.<Consumer<String>>of(
+                    key -> {}, counters()::evict, key -> counters().clear())) {
                 String key = newKey();
                 transaction.accept(() -> {
                     before.accept(key);
-                    prices().put(key, 1);
-                    assertThat(read(key)).isEqualTo(1);
-                    assertThat(prices().get(key, Integer.class)).isOne();
+                    counters().put(key, 1);
+                    assertThat(counter(key)).isEqualTo(1);
+                    assertThat(counters().get(key, Integer.class)).isOne();
                 });
 
-                assertThat(read(key)).isEqualTo(1);
+                assertThat(counter(key)).isEqualTo(1);
             }
         }
     }
@@ -128,21 +142,21 @@ abstract class SpringRulesContract extends TransactionRulesContract {
     public void aTransactionAwarePutWaitsForTheCommitAndIsNeverDropped() {
         caches.setTransactionAware(true);
         String key = newKey();
-        prices().put(key, "valid");
-        rollBack(() -> prices().put(key, "uncommitted"));
+        counters().put(key, "valid");
+        rollBack(() -> counters().put(key, "uncommitted"));
         methods.newTransaction(() -> {
-            prices().put(key, "revoked");
-            assertThat(read(key)).isEqualTo("valid");
-            elsewhere(() -> methods.newTransaction(() -> prices().put(key, "revoked")));
+            counters().put(key, "revoked");
+            assertThat(counter(key)).isEqualTo("valid");
+            elsewhere(() -> methods.newTransaction(() -> counters().put(key, "revoked")));
         });
 
-        assertThat(read(key)).isEqualTo("revoked");
+        assertThat(counter(key)).isEqualTo("revoked");
     }
 
     @Test
     public void aSettingGuardsDirectPuts() {
         AnnotationConfigApplicationContext guarded = startContext(manager, "concord.annotations.direct-puts=guarded");
-        Cache cache = guarded.getBean(JCacheCacheManager.class).getCache("prices");
+        Cache cache = guarded.getBean(JCacheCacheManager.class).getCache("counters");
         String key = newKey();
         cache.put(key, "old");
         guarded.getBean(SpringMethods.class).newTransaction(() -> {
@@ -150,7 +164,7 @@ abstract class SpringRulesContract extends TransactionRulesContract {
             elsewhere(() -> assertThat(cache.get(key)).isNull());
         });
 
-        assertThat(read(key)).isEqualTo("new");
+        assertThat(counter(key)).isEqualTo("new");
     }
 
     @Test
@@ -245,5 +259,86 @@ abstract class SpringRulesContract extends TransactionRulesContract {
                 .isInstanceOf(SecurityException.class);
 
         assertThat(second).succeedsWithin(Duration.ofSeconds(30)).isEqualTo("own");
+    }
+
+    @Test
+    public void anEvictionThatDoesNotHappenLeavesDirectPuts() {
+        for (BiConsumer<String, Runnable> logIn :
+                List.<BiConsumer<String, Runnable>>of(spring::logIn, spring::transactionalLogIn)) {
+            String user = newKey();
+            for (int i = 0; i < 3; i++) {
+                assertThatThrownBy(() -> logIn.accept(user, () -> {
+                            methods.newTransaction(NOTHING); // an audit record
+                            counters()
+                                    .put(
+                                            user,
+                                            Objects.requireNonNullElse(
+                                                            counters().get(user, Integer.class), 0)
+                                                    + 1);
+                            throw new SecurityException();
+                        }))
+                        .isInstanceOf(SecurityException.class);
+            }
+            assertThat(counter(user)).isEqualTo(3);
+
+            logIn.accept(user, NOTHING);
+            assertThat(counter(user)).isNull();
+        }
+    }
+
+    @Test
+    public void anEarlyClearDoesNotCancelThePutOfItsCall() {
+        String key = newKey();
+        spring.clearAndPut(key, "new");
+
+        assertThat(read(key)).isEqualTo("new");
+    }
+
+    @Test
+    public void theCommitOfAnOverloadPublishesNothing() {
+        String key = newKey();
+        rollBack(() -> spring.overloaded(key, spring::overloaded));
+
+        assertThat(read(key)).isEqualTo(MISS);
+    }
+
+    @Test
+    public void aCancelledFluxReleasesItsLocks() {
+        String key = newKey();
+        spring.evictBothReactively(key).blockFirst();
+
+        assertThat(List.of(read(key, "new"), read(key))).containsOnly("new");
+    }
+
+    @Test
+    public void aSoftLockDoesNotSerializeSynchronizedCallers() {
+        String key = newKey();
+        AtomicInteger running = new AtomicInteger();
+        AtomicInteger runs = new AtomicInteger();
+        List<Thread> callers = new CopyOnWriteArrayList<>();
+        Supplier<Object> body = () -> {
+            int run = runs.incrementAndGet();
+            if (run == 1) {
+                await().until(() -> callers.stream()
+                                .filter(each ->
+                                        Arrays.toString(each.getStackTrace()).contains("Visit.enter"))
+                                .count()
+                        == 3);
+            } else if (run > 2) {
+                running.incrementAndGet();
+                await().until(() -> running.get() == 2);
+            }
+            return "old";
+        };
+        methods.transactionalEvictEarly(
+                key,
+                () -> assertThat(Stream.generate(() -> inBackground(() -> {
+                                    callers.add(Thread.currentThread());
+                                    return methods.getOnce(key, body);
+                                }))
+                                .limit(4)
+                                .toList())
+                        .map(CompletableFuture::join)
+                        .containsOnly("old"));
     }
 }
