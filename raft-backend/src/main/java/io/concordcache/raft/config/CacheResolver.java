@@ -105,11 +105,11 @@ public final class CacheResolver {
             return Source.DEFAULT.origin;
         }
         String place = setting.origin().toString();
-        if (source != Source.APPLICATION || setting.key().indexOf(Glob.ANY) >= 0) {
+        if (setting.key().indexOf(Glob.ANY) >= 0) {
             return source.describe(place);
         }
         return setting.key().equals(key(SettingTable.DEFAULT_CACHE, property))
-                ? Source.APPLICATION_DEFAULT.describe(place)
+                ? (source == Source.APPLICATION ? Source.APPLICATION_DEFAULT : source).describe(place)
                 : OriginTags.byName(source.describe(place));
     }
 
@@ -231,7 +231,9 @@ public final class CacheResolver {
         Source before = Source.ofWanted(property, last);
         boolean isAltered = !property.isSame(last, inForce) || ALTERED.equals(property.origin(inForce));
         if (before != source) {
-            return isAltered || before.compareTo(source) > 0;
+            boolean isOperators =
+                    before == Source.COMMAND || (before == Source.SERVER && OriginTags.isByName(property.origin(last)));
+            return isAltered || isOperators || before.compareTo(source) > 0;
         }
         // Without an author, a value from the same kind of setting counts as this application's earlier one.
         return author != null || !isGeneral(property, last) || (isAltered && source == Source.APPLICATION_DEFAULT);
