@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.CacheRejectedException;
+import io.concordcache.raft.log.LogLines;
 import io.concordcache.spring.contract.Role;
 import java.io.IOException;
 import java.io.ObjectInputStream;
@@ -139,7 +140,10 @@ class CachedTypesTest {
             Reports reports = context.getBean(Reports.class);
             assertAllAreCached(reports);
             assertThat(Report.reads).isZero();
-            assertThatThrownBy(reports::untyped).hasMessageContaining("not declared");
+            try (LogLines log = new LogLines("io.concordcache")) {
+                assertThat(reports.untyped()).isInstanceOf(Report.class);
+                assertThat(log.all()).anyMatch(line -> line.contains("not cached") && line.contains("not declared"));
+            }
         });
     }
 }
