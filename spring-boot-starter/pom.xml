@@ -60,6 +60,10 @@
       <artifactId>concord-hibernate-region</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.concordcache</groupId>
       <artifactId>concord-metrics</artifactId>
       <exclusions>

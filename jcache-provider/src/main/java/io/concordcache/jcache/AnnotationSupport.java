@@ -79,6 +79,10 @@ public final class AnnotationSupport {
         return cache.getCacheManager().unwrap(DeferredInvalidations.class).hasPending();
     }
 
+    public long ttlMillis() {
+        return open.updates.ttlMillis();
+    }
+
     public boolean writesThrough() {
         return open.writes.writesThrough();
     }

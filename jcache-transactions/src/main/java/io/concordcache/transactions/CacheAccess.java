@@ -37,7 +37,7 @@ public interface CacheAccess {
 
     /** A value as it was at one time. */
     interface Snapshot {
-        /** Returns the value for a hit; null if it cannot be restored. */
+        /** Returns the value for a hit, while it is unchanged; null if it cannot be restored. */
         @Nullable
         Object restore();
 
@@ -105,6 +105,9 @@ public interface CacheAccess {
 
     /** Retries {@link #invalidate} until the store is available. */
     void invalidateLater(@Nullable Object key);
+
+    /** Returns the TTL of a new entry; {@code Long.MAX_VALUE} if it has none, or that is unknown. */
+    long ttlMillis();
 
     boolean writesThrough();
 

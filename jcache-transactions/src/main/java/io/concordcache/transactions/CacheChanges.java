@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +36,23 @@ final class CacheChanges {
     private record StoredPut() implements Value {}
 
     private record Loaded(
-            Object value, CacheAccess.Snapshot snapshot, long stamp, BooleanSupplier isCurrent, BooleanSupplier store)
-            implements Value {}
+            Object value,
+            CacheAccess.Snapshot snapshot,
+            long stamp,
+            BooleanSupplier isCurrent,
+            BooleanSupplier store,
+            long loadedNanos,
+            long ttlMillis)
+            implements Value {
+        long ageMillis() {
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - loadedNanos);
+        }
+
+        /** An object that the caller or the flush has changed may differ from the database. The TTL starts again when it is stored. */
+        boolean isPublishable() {
+            return ageMillis() <= ttlMillis / 4 && snapshot.isUnchanged();
+        }
+    }
 
     private final CacheTarget target;
     private final CacheAccess access;
@@ -73,9 +89,14 @@ final class CacheChanges {
         } else if (own instanceof DeferredPut put) {
             found = put.value;
         } else if (own instanceof Loaded loaded) {
-            found = loaded.isCurrent.getAsBoolean() ? loaded.snapshot.restore() : null;
+            found = loaded.ageMillis() < loaded.ttlMillis
+                            && loaded.snapshot.isUnchanged()
+                            && loaded.isCurrent.getAsBoolean()
+                    ? loaded.snapshot.restore()
+                    : null;
             if (found == null) {
                 values.remove(id);
+                loadedBytes -= loaded.snapshot.bytes() + LOAD_OVERHEAD_BYTES;
             }
         }
         if (found != null) {
@@ -165,7 +186,9 @@ final class CacheChanges {
                         load.sourceStamp(),
                         Objects.requireNonNullElseGet(
                                 load.isUnrefreshed(), () -> update.watch(load.id(), load.stamp())),
-                        store));
+                        store,
+                        System.nanoTime(),
+                        access.ttlMillis()));
         update.renew();
         return true;
     }
@@ -229,12 +252,12 @@ final class CacheChanges {
                 && !removals.containsKey(id)
                 && update.hasLock()
                 && !access.writesThrough()
-                && loaded.snapshot.isUnchanged()) {
+                && loaded.isPublishable()) {
             update.fill(id, loaded.value, loaded.stamp);
         }
     }
 
-    /** Stores the values that need no lock, after a commit. A loaded object that the caller or the flush has changed may differ from the database. */
+    /** Stores the values that need no lock, after a commit. */
     void publish(BiConsumer<Object, RuntimeException> onFailure) {
         values.forEach((id, own) -> {
             if (own instanceof DeferredPut put) {
@@ -245,7 +268,7 @@ final class CacheChanges {
                 }
             } else if (own instanceof Loaded loaded && removalOf(id) == null) {
                 optionally(() -> {
-                    var unused = loaded.snapshot.isUnchanged() && loaded.store.getAsBoolean();
+                    var unused = loaded.isPublishable() && loaded.store.getAsBoolean();
                 });
             }
         });

@@ -67,6 +67,11 @@ public abstract class CacheTarget {
         return false;
     }
 
+    /** Returns the age of the calling thread's persistence context, which may outlive transactions; null if there is none. */
+    protected @Nullable ReadMark persistenceContextMark() {
+        return null;
+    }
+
     /** Receives a failure at the end of a transaction, and throws it unless the application tolerates it. */
     protected void report(@Nullable Object key, RuntimeException failure) {
         throw failure;

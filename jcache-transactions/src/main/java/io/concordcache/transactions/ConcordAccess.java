@@ -207,6 +207,11 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
     }
 
     @Override
+    public long ttlMillis() {
+        return support.ttlMillis();
+    }
+
+    @Override
     public void callWriter(Object key, Object value) {
         support.callWriter(key, value);
     }

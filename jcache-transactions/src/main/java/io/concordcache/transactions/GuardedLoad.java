@@ -47,7 +47,14 @@ public final class GuardedLoad {
             Object key,
             @Nullable CacheTransaction transaction) {
         private long sourceStamp(@Nullable ReadMark since) {
-            return transaction == null ? access.stamp(since, Duration.ZERO) : transaction.sourceStamp(access);
+            long stamp = transaction == null ? access.stamp(since, Duration.ZERO) : transaction.sourceStamp(access);
+            ReadMark context = target.persistenceContextMark();
+            return context == null ? stamp : Math.min(stamp, access.stamp(context, Duration.ZERO));
+        }
+
+        /** Returns whether the source may be older than the call. */
+        public boolean mayReadOlderData() {
+            return transaction != null || target.persistenceContextMark() != null;
         }
 
         /** Begins a load of a source that is read from now on, or was read since the mark. */
@@ -106,7 +113,7 @@ public final class GuardedLoad {
                         access.id(request.key),
                         since == null ? transaction.sequence() : 0,
                         access.stamp(since, Duration.ZERO),
-                        transaction.sourceStamp(access),
+                        request.sourceStamp(since),
                         request.key,
                         endRefresh == null ? null : load.isCurrent());
     }

@@ -16,7 +16,7 @@ public final class ReadMark {
         }
     }
 
-    long nanos() {
+    public long nanos() {
         return nanos;
     }
 

@@ -32,7 +32,7 @@ record StandardAccess(Cache<Object, Object> cache) implements CacheAccess {
 
             @Override
             public @Nullable Object restore() {
-                return isUnchanged() ? value : null;
+                return value;
             }
 
             @Override
@@ -160,6 +160,11 @@ record StandardAccess(Cache<Object, Object> cache) implements CacheAccess {
         } catch (IllegalArgumentException e) {
             return false; // only a complete configuration can name a writer
         }
+    }
+
+    @Override
+    public long ttlMillis() {
+        return Long.MAX_VALUE;
     }
 
     @Override

@@ -57,7 +57,8 @@ public abstract class TransactionRulesContract {
 
     @BeforeAll
     public void start() throws IOException {
-        manager = role.start("caches.refreshed.refresh-after=100ms&limits.value=64KB", opened);
+        manager = role.start(
+                "caches.refreshed.refresh-after=100ms&caches.tokens.time-to-live=300ms&limits.value=64KB", opened);
         methods = startApplication();
         await().atMost(Duration.ofMinutes(1)).until(() -> {
             read(newKey());
@@ -441,5 +442,31 @@ public abstract class TransactionRulesContract {
         slow.complete("old");
 
         assertThat(List.of(before.join(), after.join(), read(key))).containsExactly("old", "new", MISS);
+    }
+
+    @Test
+    public void aSoftLockBlocksNoJCacheWrite() {
+        Cache<Object, Object> cache = manager.getCache("prices");
+        read(newKey());
+        Object key = cache.iterator().next().getKey();
+        methods.transactionalClearEarly(() -> elsewhere(() -> {
+            cache.invoke(key, (entry, arguments) -> {
+                entry.setValue("processed");
+                return null;
+            });
+            assertThat(cache.getAndRemove(key)).isEqualTo("processed");
+            assertThat(cache.putIfAbsent(key, "put")).isTrue();
+        }));
+    }
+
+    @Test
+    public void aTransactionSeesItsChangeOfALoadedEntity() {
+        String key = newKey();
+        int[] managed = {1};
+        methods.newTransaction(() -> {
+            ((int[]) methods.get(key, () -> managed))[0] = 2;
+
+            assertThat(methods.get(key, () -> managed)).isSameAs(managed);
+        });
     }
 }

@@ -20,7 +20,7 @@ public final class Boot {
     }
 
     /** Includes the starter, Spring Boot's cache support, and the given simple class names. */
-    static ApplicationContextRunner with(String... names) {
+    public static ApplicationContextRunner with(String... names) {
         return new ApplicationContextRunner().withConfiguration(autoConfigurations(names));
     }
 

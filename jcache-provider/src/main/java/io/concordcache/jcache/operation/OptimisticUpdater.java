@@ -125,7 +125,7 @@ final class OptimisticUpdater {
         EntrySnapshot seen = EntrySnapshot.of(client.getFromReplica(key));
         CacheClient.Deadline deadline = client.newDeadline();
         for (int round = 0; round < OPTIMISTIC_ROUNDS; round++) {
-            Round<R> attempt = attempt(key, seen, 0, stamps, deadline, decision);
+            Round<R> attempt = attempt(key, seen, 0, stamps, deadline, decision, false);
             if (attempt.decided != null) {
                 return attempt.decided;
             }
@@ -145,12 +145,14 @@ final class OptimisticUpdater {
         try {
             EntrySnapshot seen = EntrySnapshot.of(lock);
             CacheClient.Deadline deadline = client.newDeadline();
+            boolean wasRefused = false;
             while (true) {
-                Round<R> attempt = attempt(key, seen, token, stamps, deadline, decision);
+                Round<R> attempt = attempt(key, seen, token, stamps, deadline, decision, wasRefused);
                 if (attempt.decided != null) {
                     given = attempt.decided.wrote();
                     return attempt.decided;
                 }
+                wasRefused = !wasRefused && seen == null && attempt.seen == null;
                 // Expiry and clear bypass the lock, and the lock itself may expire.
                 seen = attempt.seen;
                 deadline.pause("the key keeps changing under its lock");
@@ -172,15 +174,21 @@ final class OptimisticUpdater {
             long token,
             LongUnaryOperator stamps,
             CacheClient.Deadline deadline,
-            Function<@Nullable EntrySnapshot, Decision<R>> decision) {
+            Function<@Nullable EntrySnapshot, Decision<R>> decision,
+            boolean wasRefusedUnderLock) {
         Condition when = unchanged(seen, stamps.applyAsLong(token));
         Decision<R> made = deadline.excluding(() -> decision.apply(seen));
         Mutation mutation = made.mutation();
         if (mutation == null) {
             return new Round<>(UpdateResult.unchanged(made.result(), seen), null);
         }
-        Command.Write write =
-                new Command.Write(client.cacheId(), key, when, mutation, Command.Returning.VALUE_BEFORE, token);
+        Command.Write write = new Command.Write(
+                client.cacheId(),
+                key,
+                wasRefusedUnderLock ? ignoringSoftLocks(when, made) : when,
+                mutation,
+                Command.Returning.VALUE_BEFORE,
+                token);
         Outcome outcome = made.isLoad() ? CacheClient.unlessFull(() -> client.write(write)) : client.write(write);
         if (outcome == null) {
             return new Round<>(UpdateResult.unchanged(made.result(), seen), null);
@@ -196,6 +204,11 @@ final class OptimisticUpdater {
         return made.isLoad()
                 ? new Round<>(UpdateResult.unchanged(made.result(), null), null)
                 : new Round<>(null, EntrySnapshot.of(client.getFromReplica(key)));
+    }
+
+    /** Returns the condition for the attempt after a refusal under the key lock. The cause is a soft lock, which must keep out only loads. */
+    static Condition ignoringSoftLocks(Condition when, Decision<?> made) {
+        return when instanceof Condition.AbsentSince && !made.isLoad() ? new Condition.AbsentUnderLock() : when;
     }
 
     /** Returns whether a write failed only because its absent key was written meanwhile. */

@@ -61,6 +61,8 @@ final class PipelinedUpdate<R> {
     /** Whether computing the first value may be slow, so that it needs the cluster-wide lock. */
     private boolean isLong;
 
+    private boolean wasRefusedUnderLock;
+
     PipelinedUpdate(
             CacheClient client,
             ClusterLoadLocks clusterLocks,
@@ -191,6 +193,7 @@ final class PipelinedUpdate<R> {
                 return UpdateResult.written(made.result().get(), outcome);
             }
             boolean isRefused = OptimisticUpdater.isRefusal(made.when(), outcome);
+            wasRefusedUnderLock = isRefused && basis.lock() != 0;
             if (isRefused) {
                 client.loads().refused.increment();
                 if (made.isLoad()) {
@@ -302,6 +305,9 @@ final class PipelinedUpdate<R> {
         }
         if (mutation == null) {
             return Attempt.leaving(made::result, basis);
+        }
+        if (wasRefusedUnderLock && basis.lock() != 0) {
+            when = OptimisticUpdater.ignoringSoftLocks(when, made);
         }
         KeyLocks.SubmittedWrite before = basis.before();
         Succession succession = before == null ? new Succession() : before.succession();

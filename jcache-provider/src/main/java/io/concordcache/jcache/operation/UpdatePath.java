@@ -1,5 +1,6 @@
 package io.concordcache.jcache.operation;
 
+import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.FeatureLevel;
 import java.util.concurrent.TimeUnit;
 
@@ -27,6 +28,12 @@ public final class UpdatePath {
         return hasSoftLocks
                 ? new SoftLockedUpdate(client, expiry, System::nanoTime, this::forgetLevel)
                 : new UnlockedUpdate(client, expiry, began);
+    }
+
+    /** Returns the TTL of a new entry; {@link Expiry#NEVER} for none. */
+    public long ttlMillis() {
+        long millis = expiry.forRefresh().millis();
+        return millis < 0 ? Expiry.NEVER : millis;
     }
 
     /** After a failure, the store may be another one, at a lower level. */

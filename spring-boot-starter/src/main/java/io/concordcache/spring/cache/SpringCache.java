@@ -349,6 +349,11 @@ final class SpringCache extends JCacheCache {
         }
 
         @Override
+        protected @Nullable ReadMark persistenceContextMark() {
+            return transactions.persistenceContextMark();
+        }
+
+        @Override
         protected void report(@Nullable Object key, RuntimeException failure) {
             if (key == null) {
                 transactions.errorHandler().handleCacheClearError(failure, SpringCache.this);

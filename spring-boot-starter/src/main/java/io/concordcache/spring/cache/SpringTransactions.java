@@ -1,13 +1,18 @@
 package io.concordcache.spring.cache;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.concordcache.transactions.CacheTransaction;
+import io.concordcache.transactions.ReadMark;
 import io.concordcache.transactions.TransactionCoordinator;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 import org.springframework.transaction.TransactionDefinition;
@@ -16,6 +21,7 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -24,6 +30,13 @@ import org.springframework.util.ClassUtils;
 final class SpringTransactions {
     private final TransactionCoordinator coordinator;
     private final TransactionAttributeSource attributes = new AnnotationTransactionAttributeSource(false);
+
+    /** The start of the first transaction of each persistence context, by its resource holder. Open-in-view keeps one for a whole request. */
+    private final Map<Object, ReadMark> contextMarks = Caffeine.newBuilder()
+            .weakKeys()
+            .executor(Runnable::run)
+            .<Object, ReadMark>build()
+            .asMap();
 
     SpringTransactions(TransactionCoordinator coordinator) {
         this.coordinator = coordinator;
@@ -59,11 +72,32 @@ final class SpringTransactions {
                 public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
                     if (failure == null) {
                         var unused = completion(transaction.isNewTransaction());
+                        markPersistenceContext(bean);
                     }
                 }
             });
             transactions.setTransactionExecutionListeners(listeners);
         }
+    }
+
+    private void markPersistenceContext(Object manager) {
+        if (manager instanceof ResourceTransactionManager resources
+                && !(resources.getResourceFactory() instanceof DataSource)) {
+            Object holder = TransactionSynchronizationManager.getResource(resources.getResourceFactory());
+            if (holder != null) {
+                contextMarks.computeIfAbsent(holder, first -> coordinator.mark());
+            }
+        }
+    }
+
+    /** Returns the mark of the oldest persistence context of the calling thread, or null. */
+    @Nullable
+    ReadMark persistenceContextMark() {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .map(contextMarks::get)
+                .filter(Objects::nonNull)
+                .min(Comparator.comparingLong(ReadMark::nanos))
+                .orElse(null);
     }
 
     @Nullable

@@ -88,8 +88,8 @@ final class SynchronizedLoad {
             }
             return null;
         }
-        // The cache guards the time since the loader began, but a transaction may read an older snapshot.
-        return request.transaction() == null || load.isShareable() ? value : null;
+        // The cache guards the time since the loader began, but not an older snapshot or persistence context.
+        return !request.mayReadOlderData() || load.isShareable() ? value : null;
     }
 
     private @Nullable Object afterCommit() {

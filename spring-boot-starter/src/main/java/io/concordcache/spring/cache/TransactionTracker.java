@@ -2,6 +2,7 @@ package io.concordcache.spring.cache;
 
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.transactions.CacheTransaction;
+import io.concordcache.transactions.ReadMark;
 import io.concordcache.transactions.TransactionCoordinator;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -57,6 +58,11 @@ final class TransactionTracker {
     @Nullable
     CacheTransaction current() {
         return spring == null ? null : spring.current();
+    }
+
+    @Nullable
+    ReadMark persistenceContextMark() {
+        return spring == null ? null : spring.persistenceContextMark();
     }
 
     /** Follows the transactions of the bean, if it is a transaction manager. */

@@ -35,6 +35,7 @@ class RuleCanaryTest {
     @CsvSource(delimiter = '|', textBlock = """
             aLoadIsPrivateUntilTheCommit | CacheTransaction | mode != Mode.READ_ONLY | false
             aPrivateLoadIsNotServedAfterAnothersCommit | CacheChanges | loaded.isCurrent.getAsBoolean() | true
+            aPrivateLoadExpires | CacheChanges | ageMillis() <= ttlMillis / 4 | true
             aRollbackLeavesNoUncommittedPut | CacheChanges | if (isCommitted) | if (true)
             nobodyReadsTheOldValueAfterTheCommit | AnnotatedCall | holder.reserve(target, key); | ;
             nobodyReadsTheOldValueAfterTheCommit | TransactionCoordinator | call.afterBegin(begun) | {}

@@ -65,7 +65,7 @@ abstract class SpringRulesContract extends TransactionRulesContract {
 
     final AnnotationConfigApplicationContext startContext(ConcordCacheManager store, String... properties) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-        Stream.of("prices", "counters", "pages", "refreshed")
+        Stream.of("prices", "counters", "tokens", "pages", "refreshed")
                 .filter(name -> store.getCache(name) == null)
                 .forEach(name -> store.createCache(name, new MutableConfiguration<>()));
         TestPropertyValues.of(properties).applyTo(context);
@@ -340,5 +340,18 @@ abstract class SpringRulesContract extends TransactionRulesContract {
                                 .toList())
                         .map(CompletableFuture::join)
                         .containsOnly("old"));
+    }
+
+    @Test
+    public void aPrivateLoadExpires() {
+        Cache tokens = caches.getCache("tokens");
+        methods.newTransaction(() -> {
+            tokens.get("idle", () -> "expired");
+            tokens.get("used", () -> "expired");
+            await().pollInSameThread()
+                    .until(() -> tokens.get("used", () -> "renewed").equals("renewed"));
+        });
+
+        assertThat(tokens.get("idle")).isNull();
     }
 }
