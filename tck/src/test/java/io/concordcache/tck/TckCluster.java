@@ -119,12 +119,20 @@ public final class TckCluster implements LauncherSessionListener {
                 .filter(CompletableFuture::isDone)
                 .map(CompletableFuture::join)
                 .forEach(MemberStore::close);
+        deleteDirectory(3);
+    }
+
+    /** Retries, because a member may still be rolling its log. */
+    private void deleteDirectory(int attempts) {
         try (Stream<Path> all = Files.walk(parent)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(path);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            if (attempts == 1) {
+                throw new UncheckedIOException(e);
+            }
+            deleteDirectory(attempts - 1);
         }
     }
 }
