@@ -79,6 +79,10 @@ public final class AnnotationSupport {
         return cache.getCacheManager().unwrap(DeferredInvalidations.class).hasPending();
     }
 
+    public long refusedLoads() {
+        return open.client.loads().refused();
+    }
+
     public long ttlMillis() {
         return open.updates.ttlMillis();
     }

@@ -141,8 +141,8 @@ final class InvocationScope implements AnnotatedCall.Description {
                 throw e;
             }
         } finally {
-            for (GuardedLoad refresh : refreshes) {
-                refresh.endRefresh(failure);
+            for (int i = 0; i < refreshes.size(); i++) {
+                refreshes.get(i).endRefresh(failure);
             }
         }
         hasFailedRefresh = true;

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
@@ -31,10 +30,15 @@ final class InvocationWrites {
 
     private @Nullable Executor evictionPool;
 
-    /** The evictions that hold their locks until all have been made. */
-    private final AtomicReference<@Nullable CacheTransaction> group = new AtomicReference<>();
+    /** The evictions that hold their locks until all have been made. Guarded by this. */
+    private @Nullable CacheTransaction group;
 
-    private volatile boolean usesConcord;
+    /** Only used by the calling thread. */
+    private boolean usesConcord;
+
+    /** Lets a hit skip the lock. */
+    private volatile boolean hasQueued;
+
     private volatile boolean hasQueuedEarlyWrite;
     private volatile boolean hasReturned;
 
@@ -65,11 +69,17 @@ final class InvocationWrites {
      * Returns what makes the call's immediate evictions take effect together, so that one entry is not computed again from the old value of another.
      * Null if there is only one, or their end cannot be observed.
      */
-    @Nullable
-    CacheTransaction evictionGroup(TransactionCoordinator coordinator) {
-        return evictions < 2 || (hasReturned && !isAsynchronous)
-                ? null
-                : group.updateAndGet(open -> open == null ? coordinator.create(CacheTransaction.Mode.COMMITTED) : open);
+    synchronized @Nullable CacheTransaction evictionGroup(TransactionCoordinator coordinator) {
+        if (group == null && evictions > 1 && (!hasReturned || isAsynchronous)) {
+            group = coordinator.create(CacheTransaction.Mode.COMMITTED);
+        }
+        return group;
+    }
+
+    private synchronized @Nullable CacheTransaction takeGroup() {
+        CacheTransaction open = group;
+        group = null;
+        return open;
     }
 
     /** Releases the locks of the evictions so far. */
@@ -77,7 +87,7 @@ final class InvocationWrites {
         if (evictions > 1 && evictionPool != null) {
             write(
                     () -> {
-                        CacheTransaction open = group.getAndSet(null);
+                        CacheTransaction open = takeGroup();
                         RuntimeException failure = open == null ? null : open.complete(true);
                         if (failure != null) {
                             throw failure;
@@ -123,6 +133,7 @@ final class InvocationWrites {
     }
 
     private synchronized void queue(Runnable write, Executor executor) {
+        hasQueued = true;
         writes = writes.whenCompleteAsync((done, failure) -> write.run(), executor);
     }
 
@@ -172,7 +183,9 @@ final class InvocationWrites {
             return result;
         }
         if (!isAsynchronous || result == null) {
-            throwFailure();
+            if (hasQueued) {
+                throwFailure();
+            }
             return result;
         }
         if (result instanceof CompletionStage<?> stage) {

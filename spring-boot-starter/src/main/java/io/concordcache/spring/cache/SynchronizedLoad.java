@@ -51,15 +51,13 @@ final class SynchronizedLoad {
     }
 
     private @Nullable Object getOrLoad() {
-        long refusedBefore = opened.loadStatistics().refused();
+        AnnotationSupport support = new AnnotationSupport(opened);
+        long refusedBefore = support.refusedLoads();
         while (true) {
             try {
-                return new AnnotationSupport(opened)
-                        .getOrLoad(
-                                request.key(),
-                                () -> opened.loadStatistics().refused() - refusedBefore >= MAX_REFUSALS
-                                        ? null
-                                        : loadForAll());
+                return support.getOrLoad(
+                        request.key(),
+                        () -> support.refusedLoads() - refusedBefore >= MAX_REFUSALS ? null : loadForAll());
             } catch (CacheLoaderException e) {
                 if (hasLed && e.getCause() instanceof Error error) {
                     throw error;
