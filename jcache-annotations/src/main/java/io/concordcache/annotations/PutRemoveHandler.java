@@ -164,6 +164,7 @@ final class PutRemoveHandler<A extends Annotation> {
                     return target.put(known, value);
                 }
                 transaction.put(target, known, value);
+                call.dropIfRolledBack(target, known);
                 return true;
             });
         }

@@ -63,7 +63,12 @@ final class TransactionScopes {
             if (known != null) {
                 return known;
             }
-            isRegistered = transactions().afterCompletion(committed -> complete(current, scope, committed));
+            isRegistered = transactions().afterCompletion(committed -> {
+                if (!committed) {
+                    coordinator.afterSilentRollback(); // JTA does not tell whether there was an exception
+                }
+                complete(current, scope, committed);
+            });
             if (isRegistered) {
                 transactions().beforeCommit(() -> coordinator.beforeCommit(scope, null));
             }

@@ -32,6 +32,7 @@ public final class AnnotatedCall {
     private @Nullable CacheTransaction own;
     private @Nullable ReadMark began;
     private boolean isRolledBack;
+    private boolean hasSilentRollback;
 
     /** @param enclosing the transaction in which the method is called, or null */
     public AnnotatedCall(
@@ -78,15 +79,15 @@ public final class AnnotatedCall {
         discards.forEach(Runnable::run);
     }
 
-    /** Returns whether the method has returned from its own transaction after a rollback, so that its result must not be cached. */
+    /** Returns whether the method has returned after a rollback, so that its result must not be cached. */
     public boolean isRolledBack() {
-        return isRolledBack;
+        return isRolledBack || hasSilentRollback;
     }
 
     /** See {@link CacheTransaction#complete}. */
     public @Nullable RuntimeException complete() {
         RuntimeException early = upcoming == null ? null : upcoming.complete(false);
-        RuntimeException late = own == null ? null : own.complete(!isRolledBack);
+        RuntimeException late = own == null ? null : own.complete(!isRolledBack());
         return early == null ? late : early;
     }
 
@@ -139,6 +140,18 @@ public final class AnnotatedCall {
             enclosing = null;
             isRolledBack = true;
             var unused = ownTransaction();
+        }
+    }
+
+    void afterSilentRollback() {
+        hasSilentRollback = true;
+        var unused = ownTransaction();
+    }
+
+    /** Follows a put of this call. Drops a value that the enclosing transaction would store although an inner one has rolled back. */
+    public void dropIfRolledBack(CacheTarget target, Object key) {
+        if (enclosing != null && hasSilentRollback) {
+            enclosing.reserve(target, key);
         }
     }
 

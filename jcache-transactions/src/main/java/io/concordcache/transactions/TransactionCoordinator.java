@@ -68,6 +68,11 @@ public final class TransactionCoordinator {
         transaction.prepare();
     }
 
+    /** Follows a rollback that the running calls may not learn of, so that their results may reflect its writes. */
+    public void afterSilentRollback() {
+        forEachCall(AnnotatedCall::afterSilentRollback);
+    }
+
     public void afterRollback(@Nullable String name) {
         forEachCall(call -> call.afterRollback(name));
     }

@@ -37,6 +37,8 @@ public interface AnnotatedMethods {
 
     void newTransaction(Runnable body);
 
+    void setRollbackOnly();
+
     /** Runs the action as the database commit of the current transaction: after all callbacks that precede it, and before all others. */
     void atCommit(Runnable action);
 }

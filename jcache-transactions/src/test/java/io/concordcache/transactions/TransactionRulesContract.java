@@ -469,4 +469,19 @@ public abstract class TransactionRulesContract {
             assertThat(methods.get(key, () -> managed)).isSameAs(managed);
         });
     }
+
+    @Test
+    public void aRollbackWithoutAnExceptionLeavesNoUncommittedPut() {
+        Map<String, BiConsumer<String, Runnable>> writers = writers();
+        writers.put(
+                "put between transactions",
+                (key, body) ->
+                        methods.newTransaction(() -> methods.put(key, "new", () -> methods.newTransaction(body))));
+        writers.forEach((name, write) -> {
+            String key = newKey();
+            write.accept(key, methods::setRollbackOnly);
+
+            assertThat(List.of(read(key, "old"), read(key))).as(name).containsOnly("old");
+        });
+    }
 }

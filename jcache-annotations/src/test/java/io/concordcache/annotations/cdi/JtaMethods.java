@@ -1,5 +1,6 @@
 package io.concordcache.annotations.cdi;
 
+import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionSynchronizationRegistryImple;
 import io.concordcache.annotations.ComputeOnce;
 import io.concordcache.transactions.AnnotatedMethods;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -120,6 +121,11 @@ public class JtaMethods implements AnnotatedMethods {
     @ComputeOnce
     public CompletableFuture<Object> getOnceLater(@CacheKey Object key, Supplier<CompletableFuture<Object>> body) {
         return body.get();
+    }
+
+    @Override
+    public void setRollbackOnly() {
+        new TransactionSynchronizationRegistryImple().setRollbackOnly();
     }
 
     @Override

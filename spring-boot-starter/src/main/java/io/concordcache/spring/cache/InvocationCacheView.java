@@ -257,17 +257,18 @@ final class InvocationCacheView implements Cache {
                     if (kind == Kind.LOAD) {
                         store(key, value);
                     } else {
-                        cache.target()
-                                .applyAnnotation(
-                                        key,
-                                        () -> cache.putGuarded(
-                                                key,
-                                                value,
-                                                scope == null ? cache.transaction() : scope.transactionOfChange()),
-                                        () -> remove(null));
+                        replace(key, value);
                     }
                 },
                 e -> errors.handler().handleCachePutError(e, cache, key, value));
+    }
+
+    private void replace(Object key, @Nullable Object value) {
+        InvocationScope call = scope;
+        Runnable put = call == null
+                ? () -> cache.putGuarded(key, value, cache.transaction())
+                : () -> call.put(cache, key, value);
+        cache.target().applyAnnotation(key, put, () -> remove(null));
     }
 
     private void store(Object key, @Nullable Object value) {

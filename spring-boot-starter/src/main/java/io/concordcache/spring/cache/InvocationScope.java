@@ -217,8 +217,7 @@ final class InvocationScope implements AnnotatedCall.Description {
     }
 
     /** Returns the transaction of a change; null if it is immediate. */
-    @Nullable
-    CacheTransaction transactionOfChange() {
+    private @Nullable CacheTransaction transactionOfChange() {
         if (!isInCall()) {
             return transactions.current();
         }
@@ -230,6 +229,14 @@ final class InvocationScope implements AnnotatedCall.Description {
         return transaction == null && transactions.beginsTransaction(method, AopUtils.getTargetClass(target))
                 ? call().upcomingTransaction()
                 : transaction;
+    }
+
+    /** Applies the put of an annotation. */
+    void put(SpringCache cache, Object key, @Nullable Object value) {
+        cache.putGuarded(key, value, transactionOfChange());
+        if (isInCall()) {
+            call().dropIfRolledBack(cache.target(), key);
+        }
     }
 
     /** Applies the eviction of an annotation; the key is null for all entries. */

@@ -21,6 +21,7 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.AbstractTransactionStatus;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -68,6 +69,15 @@ final class SpringTransactions {
             List<TransactionExecutionListener> listeners =
                     new ArrayList<>(transactions.getTransactionExecutionListeners());
             listeners.add(new TransactionExecutionListener() {
+                @Override
+                public void beforeRollback(TransactionExecution transaction) {
+                    if (transaction instanceof AbstractTransactionStatus status
+                            && status.isLocalRollbackOnly()
+                            && !status.isReadOnly()) {
+                        coordinator.afterSilentRollback();
+                    }
+                }
+
                 @Override
                 public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
                     if (failure == null) {

@@ -13,6 +13,7 @@ import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.Caching;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import reactor.core.publisher.Flux;
 
 @CacheConfig(cacheNames = "prices")
@@ -112,6 +113,11 @@ public class SpringMethods implements AnnotatedMethods {
     @Cacheable(key = "#p0", sync = true)
     public CompletableFuture<Object> getOnceLater(Object key, Supplier<CompletableFuture<Object>> body) {
         return body.get();
+    }
+
+    @Override
+    public void setRollbackOnly() {
+        TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
     }
 
     @Override

@@ -36,7 +36,6 @@ import org.springframework.cache.jcache.JCacheCacheManager;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
-import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -190,8 +189,7 @@ abstract class SpringRulesContract extends TransactionRulesContract {
 
     @Test
     public void aResultThatIsReturnedAfterARollbackIsNotCached() {
-        Runnable undo =
-                () -> TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+        Runnable undo = methods::setRollbackOnly;
         List<String> keys = List.of(newKey(), newKey(), newKey());
         methods.transactionalPut(keys.get(0), "uncommitted", undo);
         spring.transactionalGet(keys.get(1), () -> {
