@@ -308,8 +308,9 @@
               <!-- all tests, whatever -Dgroups selects: the default tier has run none of them -->
               <groups>any() | none()</groups>
               <excludes>
-                <!-- does not depend on Spring Boot -->
+                <!-- these do not depend on the version of Spring Boot -->
                 <exclude>**/ThreeMembersTest.java</exclude>
+                <exclude>**/RuleCanaryTest.java</exclude>
                 <exclude>**/migration/*</exclude>
               </excludes>
               <classpathDependencyExcludes>
