@@ -41,6 +41,7 @@ final class InvocationWrites {
 
     private volatile boolean hasQueuedEarlyWrite;
     private volatile boolean hasReturned;
+    private volatile boolean isCancelled;
 
     InvocationWrites(Class<?> returnType) {
         this.returnType = returnType;
@@ -70,7 +71,7 @@ final class InvocationWrites {
      * Null if there is only one, or their end cannot be observed.
      */
     synchronized @Nullable CacheTransaction evictionGroup(TransactionCoordinator coordinator) {
-        if (group == null && evictions > 1 && (!hasReturned || isAsynchronous)) {
+        if (group == null && evictions > 1 && !isCancelled && (!hasReturned || isAsynchronous)) {
             group = coordinator.create(CacheTransaction.Mode.COMMITTED);
         }
         return group;
@@ -94,6 +95,14 @@ final class InvocationWrites {
                         }
                     },
                     evictionPool);
+        }
+    }
+
+    /** Spring 7 evicts when the source completes, even if the subscriber has cancelled. No signal follows that could end a group. */
+    private void cancel() {
+        if (evictions > 1 && evictionPool != null) {
+            write(() -> isCancelled = true, evictionPool);
+            endEvictions();
         }
     }
 
@@ -192,7 +201,7 @@ final class InvocationWrites {
             return stage.whenComplete((value, failure) -> endEvictions())
                     .thenCompose(value -> drain().<@Nullable Object>thenApply(done -> value));
         }
-        return ReactorSupport.completingAfter(result, this::endEvictions, this::drain);
+        return ReactorSupport.completingAfter(result, this::endEvictions, this::cancel, this::drain);
     }
 
     private void throwFailure() {

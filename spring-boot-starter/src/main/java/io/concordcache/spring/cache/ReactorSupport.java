@@ -29,7 +29,8 @@ final class ReactorSupport {
     }
 
     /** A publisher that completes after the writes that its source has caused; a {@link Mono} also emits after them. */
-    static Object completingAfter(Object result, Runnable flush, Supplier<CompletableFuture<Void>> writes) {
+    static Object completingAfter(
+            Object result, Runnable flush, Runnable cancel, Supplier<CompletableFuture<Void>> writes) {
         Mono<Void> written = Mono.defer(() -> {
             flush.run();
             return Mono.fromFuture(writes.get(), true);
@@ -44,12 +45,12 @@ final class ReactorSupport {
                 ? Flux.<Object>from(publisher)
                         .index((index, value) -> {
                             if (index == 0) {
-                                flush.run(); // Spring evicts before the first element
+                                flush.run(); // Spring 6 evicts before the first element
                             }
                             return value;
                         })
                         .doOnError(failure -> flush.run())
-                        .doOnCancel(flush)
+                        .doOnCancel(cancel)
                         .concatWith(written.then(Mono.empty()))
                 : result;
     }
