@@ -108,6 +108,7 @@ public final class ClientStore implements CacheStore {
     private final Traces traces;
     private final boolean ownsMemory;
     private final CacheUses uses = new CacheUses();
+    private final ClientCounters counters = new ClientCounters();
     private final ClusterAdmin admin;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final LifecycleLogger log = new LifecycleLogger(System::nanoTime);
@@ -241,8 +242,13 @@ public final class ClientStore implements CacheStore {
         commit.start();
     }
 
-    private static MemberChannels.Listener connectionListener(ServerPool servers, @Nullable ClientLease lease) {
+    private MemberChannels.Listener connectionListener(ServerPool servers, @Nullable ClientLease lease) {
         return new MemberChannels.Listener() {
+            @Override
+            public void onCall(Request request) {
+                counters.sent(request);
+            }
+
             @Override
             public void onPush(Member from, Response news) {
                 if (lease != null) {
@@ -599,6 +605,10 @@ public final class ClientStore implements CacheStore {
     public long loadStamp() {
         long read = reads.loadStamp();
         return read == Stamp.ZERO ? read : Math.max(read, commit.lastStamp());
+    }
+
+    public ClientCounters counters() {
+        return counters;
     }
 
     @Override

@@ -60,6 +60,9 @@ public final class MemberChannels implements AutoCloseable {
 
     /** Receives connection events, on threads that must not be blocked. */
     public interface Listener {
+        /** Called before {@link #call} sends a request. */
+        default void onCall(Request request) {}
+
         /** Called when a member pushes an unsolicited message. */
         default void onPush(Member from, Response news) {}
 
@@ -108,6 +111,7 @@ public final class MemberChannels implements AutoCloseable {
      * @throws RequestRejectedException if the request is too large to be sent
      */
     public CompletableFuture<Response> call(Member member, Request request, Duration timeout) {
+        listener.onCall(request);
         Tracing.Step span = isTraced(request) ? traces.request(request.name(), member) : null;
         if (span == null) {
             return connection(member).call(member, request, null, timeout, false);
