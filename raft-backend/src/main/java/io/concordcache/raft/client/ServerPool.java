@@ -116,7 +116,10 @@ final class ServerPool {
         channels.setClusterId(() -> clusterId);
     }
 
-    /** @param listener runs before the client switches to a cluster that has replaced its own; must not block */
+    /**
+     * @param listener runs before the client switches to a cluster that has replaced its own, or to another recovery
+     *     epoch, whose log may lack entries that the client has seen; must not block
+     */
     void onNewCluster(Runnable listener) {
         onNewCluster = listener;
     }
@@ -159,9 +162,9 @@ final class ServerPool {
     }
 
     /**
-     * Processes a probe response. An older member list comes from a lagging member, and another cluster id from a
-     * process that has reused an address. Either is accepted only when the known list is stale; another cluster also
-     * when it has taken over most addresses.
+     * Processes a probe response. An older member list or recovery epoch comes from a lagging member, and another
+     * cluster id from a process that has reused an address. Either is accepted only when the known list is stale;
+     * another cluster also when it has taken over most addresses.
      */
     synchronized void updateMembers(Member asked, Response.ProbeResult here, long now) {
         ClusterId id = here.clusterId();
@@ -171,9 +174,10 @@ final class ServerPool {
             return; // on the client's network, the advertised address belongs to another cluster
         }
         answeredAt = now;
+        long recoveries = id.isKnown() && clusterId.isKnown() ? id.epoch() - clusterId.epoch() : 0;
         boolean isDoubtful = isOther
                 ? !hasMostAddresses(here)
-                : id.epoch() <= clusterId.epoch() && here.configurationIndex() < configurationIndex;
+                : recoveries < 0 || (id.epoch() <= clusterId.epoch() && here.configurationIndex() < configurationIndex);
         if (here.all().isEmpty() || (isDoubtful && now - confirmedAt < STALE.toNanos())) {
             return;
         }
@@ -186,6 +190,9 @@ final class ServerPool {
             onNewCluster.run();
             reachable.clear();
             reachable.put(asked.address(), true);
+        } else if (recoveries != 0) {
+            LOG.warn("The cluster was recovered and may have lost its newest writes; continuing with {}", here.all());
+            onNewCluster.run();
         }
         if (id.isKnown()) {
             clusterId = id;

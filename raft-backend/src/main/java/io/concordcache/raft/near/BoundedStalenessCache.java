@@ -173,6 +173,7 @@ public final class BoundedStalenessCache implements ChangeListener {
         endedIndex = NO_INDEX;
         fresh = null;
         asking = null; // otherwise no fence would be sent for a third of the staleness bound
+        answered = null; // after a recovery the log may never reach its index
         clear();
     }
 

@@ -26,6 +26,10 @@ class ServerPoolTest {
     }
 
     private static Response.ProbeResult cluster(long id, int... ports) {
+        return cluster(new ClusterId(id, 0), ports);
+    }
+
+    private static Response.ProbeResult cluster(ClusterId id, int... ports) {
         List<Member> members = Arrays.stream(ports)
                 .mapToObj(port -> new Member("m" + port, "127.0.0.1", port))
                 .toList();
@@ -34,12 +38,12 @@ class ServerPoolTest {
                 1,
                 0,
                 true,
-                100 * id,
+                100 * id.bootstrap(),
                 members,
                 null,
                 members,
                 List.of(),
-                new Response.Details(new ClusterId(id, 0), 1));
+                new Response.Details(id, 1));
     }
 
     private static void heard(ServerPool servers, Response.ProbeResult here, long now) {
@@ -79,6 +83,20 @@ class ServerPoolTest {
             heard(servers, cluster(2, 7), 1 + ServerPool.STALE.toNanos());
             assertThat(servers.known()).extracting(Member::port).containsExactly(7);
             assertThat(changes).hasValue(2);
+        }
+    }
+
+    @Test
+    void followsARecoveryAndIgnoresTheMembersThatItLeftBehind() {
+        try (MemberChannels channels = new MemberChannels("c", LinkCompression.OFF, null, null, Traces.none())) {
+            ServerPool servers = new ServerPool(members("a"), channels, () -> {});
+            AtomicInteger changes = new AtomicInteger();
+            servers.onNewCluster(changes::incrementAndGet);
+            heard(servers, cluster(new ClusterId(1, 1), 1, 2, 3), 0);
+            heard(servers, cluster(new ClusterId(1, 2), 3), 1);
+            heard(servers, cluster(new ClusterId(1, 1), 1, 2, 3), 2);
+            assertThat(servers.known()).extracting(Member::port).containsExactly(3);
+            assertThat(changes).hasValue(1);
         }
     }
 

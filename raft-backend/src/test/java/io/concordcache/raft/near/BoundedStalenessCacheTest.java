@@ -62,6 +62,16 @@ class BoundedStalenessCacheTest {
     }
 
     @Test
+    void aFenceOfALostLogDoesNotBlockTheNext() {
+        fence(0, 100);
+        copies.missed();
+        feed(5);
+        fence(1, 5);
+        load(3, 5);
+        assertThat(get()).isEqualTo(entry(3));
+    }
+
+    @Test
     void servesNothingBeforeAFeedAndAFence() {
         load(3, 5);
         feed(5);
