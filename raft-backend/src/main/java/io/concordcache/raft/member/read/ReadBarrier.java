@@ -155,8 +155,9 @@ public final class ReadBarrier implements AutoCloseable {
                 return;
             }
             if (waiters.get() <= 0) {
-                done.cancel(false);
-                finished();
+                if (done.cancel(false)) {
+                    finished();
+                }
                 return;
             }
             schedule(this::start, PAUSE_MILLIS);
@@ -237,7 +238,8 @@ public final class ReadBarrier implements AutoCloseable {
                 decided = true;
             }
             var unused = group.applied(highest).whenComplete((done, failure) -> {
-                if (failure == null && end()) {
+                if (failure == null) { // also after a retry, whose index may be higher again
+                    var unusedToo = end();
                     round.succeeded();
                 }
             });

@@ -154,6 +154,17 @@ class ReadBarrierTest {
         assertThat(read).isCompleted();
     }
 
+    /** Under constant writes on slow disks, each query finds an index that takes longer than a round to apply. */
+    @Test
+    void theFirstIndexStillCountsAfterAnotherQuery() {
+        barrier = new ReadBarrier(group, scheduler);
+        CompletableFuture<Void> read = barrier.await();
+        answer(B, 1, new MemberPosition(11, 1));
+        answer(B, 2, new MemberPosition(12, 1));
+        applied.advanceTo(11);
+        assertThat(read).isCompleted();
+    }
+
     @Test
     void aCallerDuringARoundIsServedByTheNext() {
         applied.advanceTo(10);
