@@ -76,7 +76,7 @@ import org.jspecify.annotations.Nullable;
  * member if the leader is unreachable. Reads and change streams use one member, and fail over to another.
  */
 public final class ClientStore implements CacheStore {
-    private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(2);
+
     /** How many chunks of a backup may be in flight. */
     private static final int AHEAD = 8;
     /**
@@ -285,7 +285,7 @@ public final class ClientStore implements CacheStore {
         boolean isForwarded = servers.needsForwarding();
         Member asked = servers.leaderOrCurrent();
         Request request = isForwarded ? new Request.Forward(entry) : new Request.Append(entry, "");
-        CompletableFuture<Response> answer = channels.call(asked, request, APPEND_TIMEOUT);
+        CompletableFuture<Response> answer = channels.append(asked, request, settings.operationTimeout());
         return answer.thenApply(response -> {
                     if (isForwarded) {
                         servers.onForwardResponse(asked, response);

@@ -179,7 +179,7 @@ final class MemberComponents {
         scheduler = StoreThreads.timer("concord-timer");
         snapshotWriter = Executors.newSingleThreadExecutor(StoreThreads.daemon("concord-snapshot"));
         linkCompression = new LinkCompression(settings.linkCompression());
-        forwarding = new PeerClient(settings.clusterName(), linkCompression, tls, traces);
+        forwarding = new PeerClient(settings.clusterName(), linkCompression, tls, traces, settings.operationTimeout());
         buffers = new BufferPool(registrations.memory());
         clients = new ClientLeaseManager(
                 cluster == null ? Duration.ZERO : settings.readLease(),

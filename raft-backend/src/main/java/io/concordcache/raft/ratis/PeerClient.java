@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends a member's requests to its peers, over one connection each. */
 public final class PeerClient implements AutoCloseable {
-    /** After this timeout an entry is resent to the current leader. It is still applied only once. */
-    private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration POSITION_TIMEOUT = Duration.ofSeconds(1);
 
@@ -38,6 +36,7 @@ public final class PeerClient implements AutoCloseable {
     private static final int MAX_RELAYED_BYTES = 4 << 20;
 
     private final MemberChannels channels;
+    private final Duration operationTimeout;
     private final Semaphore relayedBytes = new Semaphore(MAX_RELAYED_BYTES);
     /** The entries in flight to the leader: at most one per {@link GroupCommit} of this member and its clients. */
     private final Map<Long, CompletableFuture<AppendResult>> open = new ConcurrentHashMap<>();
@@ -45,7 +44,13 @@ public final class PeerClient implements AutoCloseable {
     private final ExecutorService relayReplies = Executors.newCachedThreadPool(StoreThreads.daemon("concord-relay"));
     private final AtomicLong sent = new AtomicLong();
 
-    public PeerClient(String clusterName, LinkCompression compression, @Nullable Tls tls, Traces traces) {
+    public PeerClient(
+            String clusterName,
+            LinkCompression compression,
+            @Nullable Tls tls,
+            Traces traces,
+            Duration operationTimeout) {
+        this.operationTimeout = operationTimeout;
         channels = new MemberChannels(clusterName, compression, tls, null, traces);
     }
 
@@ -92,7 +97,7 @@ public final class PeerClient implements AutoCloseable {
             return CompletableFuture.failedFuture(
                     new GroupCommit.NotAppendedException("no leader is known; an election may be in progress", null));
         }
-        CompletableFuture<AppendResult> result = channels.call(leader, request, APPEND_TIMEOUT)
+        CompletableFuture<AppendResult> result = channels.append(leader, request, operationTimeout)
                 .whenComplete((response, failure) -> released.run())
                 .handle(ResponseMapper::toAppendResult);
         long number = sent.incrementAndGet();

@@ -20,6 +20,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -32,7 +33,8 @@ class PeerClientTest {
     @Test
     void aLeaderChangeFailsAllEntriesInFlight() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-                PeerClient forwarding = new PeerClient("concord", LinkCompression.OFF, null, Traces.none())) {
+                PeerClient forwarding =
+                        new PeerClient("concord", LinkCompression.OFF, null, Traces.none(), Duration.ofHours(1))) {
             Member leader = new Member("m1", "127.0.0.1", silent.getLocalPort());
             Member self = new Member("m2", "127.0.0.1", 1);
             CompletableFuture<AppendResult> first = forwarding.append(leader, self, LogEntry.registration(0));
@@ -42,6 +44,19 @@ class PeerClientTest {
             forwarding.leaderChanged();
             assertThat(first).isCompletedExceptionally();
             assertThat(second).isCompletedExceptionally();
+        }
+    }
+
+    @Test
+    void aSilentLeaderIsAbandonedLongBeforeTheOperationTimeout() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+                PeerClient forwarding =
+                        new PeerClient("concord", LinkCompression.OFF, null, Traces.none(), Duration.ofHours(1))) {
+            Member leader = new Member("m1", "127.0.0.1", silent.getLocalPort());
+            assertThat(forwarding.append(leader, new Member("m2", "127.0.0.1", 1), LogEntry.registration(0)))
+                    .failsWithin(Duration.ofSeconds(20))
+                    .withThrowableThat()
+                    .withMessageContaining("within 2000 ms");
         }
     }
 
@@ -60,7 +75,8 @@ class PeerClientTest {
     @Test
     void theBytesOfRelayedEntriesAreBounded() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-                PeerClient forwarding = new PeerClient("concord", LinkCompression.OFF, null, Traces.none())) {
+                PeerClient forwarding =
+                        new PeerClient("concord", LinkCompression.OFF, null, Traces.none(), Duration.ofHours(1))) {
             Member leader = new Member("m1", "127.0.0.1", silent.getLocalPort());
             Member self = new Member("m2", "127.0.0.1", 1);
             Request.Forward large = put(3 << 20);

@@ -43,6 +43,7 @@ public final class MemberChannels implements AutoCloseable {
     private static final long KEEP_ALIVE_SECONDS = 10;
 
     private static final long KEEP_ALIVE_ANSWER_SECONDS = 1;
+    private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(2);
     private final String cluster;
     private final @Nullable Secret token;
     private final Traces traces;
@@ -111,12 +112,25 @@ public final class MemberChannels implements AutoCloseable {
      * @throws RequestRejectedException if the request is too large to be sent
      */
     public CompletableFuture<Response> call(Member member, Request request, Duration timeout) {
+        return call(member, request, timeout, Duration.ZERO);
+    }
+
+    /**
+     * As {@link #call}, for a log entry. It fails after two seconds if the member is unresponsive, so that it can be resent
+     * to the next leader. It waits for a leader that is merely slow, to which a resend would only add work.
+     */
+    public CompletableFuture<Response> append(Member member, Request request, Duration operationTimeout) {
+        return call(member, request, APPEND_TIMEOUT, operationTimeout);
+    }
+
+    private CompletableFuture<Response> call(Member member, Request request, Duration timeout, Duration limit) {
         listener.onCall(request);
         Tracing.Step span = isTraced(request) ? traces.request(request.name(), member) : null;
         if (span == null) {
-            return connection(member).call(member, request, null, timeout, false);
+            return connection(member).call(member, request, null, timeout, limit, false);
         }
-        CompletableFuture<Response> answer = connection(member).call(member, request, span.toSend(), timeout, false);
+        CompletableFuture<Response> answer =
+                connection(member).call(member, request, span.toSend(), timeout, limit, false);
         var unused = answer.whenComplete(
                 (response, failure) -> span.end(response == null ? failure : ResponseMapper.toException(response)));
         return answer;
@@ -133,7 +147,7 @@ public final class MemberChannels implements AutoCloseable {
 
     /** Sends a request to a member that may still be starting: keeps trying to connect until the timeout. */
     public CompletableFuture<Response> callWhenConnected(Member member, Request request, Duration timeout) {
-        return connection(member).call(member, request, null, timeout, true);
+        return connection(member).call(member, request, null, timeout, Duration.ZERO, true);
     }
 
     /** Closes the connection for calls, so that a load balancer can choose another member. Calls in flight fail. */

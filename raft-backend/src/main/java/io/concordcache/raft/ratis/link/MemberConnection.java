@@ -42,6 +42,9 @@ final class MemberConnection {
     /** The delay between attempts to connect to an unreachable member while a call waits for it. */
     private static final long RECONNECT_MILLIS = 50;
 
+    /** A log entry's timeout is extended in steps of this length, each after a response to a probe. */
+    private static final Duration EXTENSION = Duration.ofSeconds(1);
+
     private final Context context;
     private final Member member;
     private final AtomicLong ids = new AtomicLong();
@@ -85,11 +88,17 @@ final class MemberConnection {
      * Sends a request.
      *
      * @param trace the trace context, or null
+     * @param limit up to which the timeout of a log entry is extended while the leader responds; zero for other requests
      * @param waitsForConnection whether to keep trying to connect until the timeout, instead of failing at once
      * @throws RequestRejectedException if the request is too large to be sent
      */
     CompletableFuture<Response> call(
-            Member addressee, Request request, @Nullable String trace, Duration timeout, boolean waitsForConnection) {
+            Member addressee,
+            Request request,
+            @Nullable String trace,
+            Duration timeout,
+            Duration limit,
+            boolean waitsForConnection) {
         // A position counts for one specific voter; any member of the cluster may answer other requests.
         Envelope envelope =
                 new Envelope(context.clusterId.get(), request instanceof Request.Position ? addressee.id() : "");
@@ -108,7 +117,13 @@ final class MemberConnection {
         }
         calls.put(call.id, call);
         Duration most = timeout.plusNanos(transferTimeout.nanos(bytes));
-        Future<?> end = context.timer.schedule(() -> timedOut(call, most), most.toNanos(), TimeUnit.NANOSECONDS);
+        call.isExtensible = limit.compareTo(most) > 0;
+        Future<?> end = call.isExtensible
+                ? context.timer.schedule(
+                        () -> extendIfLeading(call, most, limit),
+                        most.minus(EXTENSION).toNanos(),
+                        TimeUnit.NANOSECONDS)
+                : context.timer.schedule(() -> timedOut(call, most), most.toNanos(), TimeUnit.NANOSECONDS);
         var unused = call.whenComplete((response, failure) -> {
             if (failure == null) {
                 transferTimeout.onResponse(bytes, System.nanoTime() - call.beganNanos);
@@ -152,6 +167,42 @@ final class MemberConnection {
         return call.trace == null ? encoded : RequestCodec.traced(encoded, call.trace);
     }
 
+    /** Probes the member one step before the timeout, so that an unresponsive one is detected no later for it. */
+    private void extendIfLeading(Call call, Duration timeout, Duration limit) {
+        if (call.isDone()) {
+            return;
+        }
+        // On a separate thread, because sending may block.
+        CompletableFuture<Boolean> leads = CompletableFuture.supplyAsync(
+                        () -> call(member, new Request.Probe(null), null, timeout, Duration.ZERO, false),
+                        task -> StoreThreads.daemon("concord-probe", context.timer)
+                                .newThread(task)
+                                .start())
+                .thenCompose(probe -> probe)
+                .handle((response, failure) -> response instanceof Response.ProbeResult here && canCommit(here, call));
+        Runnable decide = () -> {
+            if (leads.getNow(false) && timeout.compareTo(limit) < 0) {
+                extendIfLeading(call, timeout.plus(EXTENSION), limit);
+            } else {
+                timedOut(call, timeout);
+            }
+        };
+        var unused = context.timer.schedule(decide, EXTENSION.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private static boolean canCommit(Response.ProbeResult here, Call call) {
+        return call.request instanceof Request.Forward
+                ? here.leader() != null
+                : here.member().id().equals(here.leader());
+    }
+
+    /** A read may time out behind a slow log entry, whose own probes decide whether the link is dead. */
+    private boolean isBehindLogEntry(Call call, Link via) {
+        return !call.isExtensible
+                && !(call.request instanceof Request.Probe)
+                && calls.values().stream().anyMatch(other -> other.isExtensible && other.via.get() == via);
+    }
+
     private void timedOut(Call call, Duration timeout) {
         Link silent = call.via.get();
         if (silent != null) {
@@ -159,7 +210,7 @@ final class MemberConnection {
         }
         boolean late = call.completeExceptionally(
                 new IllegalStateException("no response from " + member + " within " + timeout.toMillis() + " ms"));
-        if (!late || silent == null) {
+        if (!late || silent == null || isBehindLogEntry(call, silent)) {
             return;
         }
         // The call may have queued behind a larger request. Aborting would restart that transfer again and again.
@@ -333,6 +384,9 @@ final class MemberConnection {
         private volatile boolean isPlain;
 
         private volatile boolean hasEnvelope;
+
+        /** Whether its timeout is extended while the leader responds. */
+        private volatile boolean isExtensible;
         /** Whether the call waits for an unreachable member instead of failing. */
         private final boolean waitsForConnection;
 
