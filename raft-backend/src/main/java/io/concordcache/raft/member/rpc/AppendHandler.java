@@ -99,6 +99,7 @@ public final class AppendHandler {
             authorizer.require(caller, append);
             LogEntryValidator.check(append.entry(), replica.stateMachine(), settings);
             checkCacheLimit(append.entry().commands());
+            checkLeaseHolders(append.entry().commands());
         } catch (RequestRejectedException e) {
             // A newly elected leader may not know all caches or the feature level yet.
             StoreException reported =
@@ -139,6 +140,18 @@ public final class AppendHandler {
                         : new OutcomeUnknownException(String.valueOf(cause.getMessage()));
         actions.forEach(action -> authorizer.audit(caller, action.description(), AuditFormatter.failed(reported)));
         return ResponseMapper.toResponse(reported);
+    }
+
+    /** Every write would wait for a slow lease holder. The member backs off, and uses quorum reads meanwhile. */
+    private void checkLeaseHolders(List<Command> commands) {
+        for (Command command : commands) {
+            if (command instanceof Command.RenewLease lease
+                    && lease.millis() > 0
+                    && replica.stateMachine().followers().slowFollowers().containsKey(lease.holder())) {
+                throw new RequestRejectedException(
+                        Reason.NO_CLUSTER, "no read lease for " + lease.holder() + ": it is slower than the quorum");
+            }
+        }
     }
 
     private void checkCacheLimit(List<Command> commands) {

@@ -42,6 +42,9 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
 
     private static final long RELEASE_MILLIS = 300;
 
+    /** A lease holder may persistently delay writes by a tenth of the lease, or by this much if that is more. */
+    private static final long MIN_TOLERATED_LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final String self;
     private final Duration lease;
     private final Supplier<RatisStateMachine> machine;
@@ -261,6 +264,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
     public void stabilize() {
         RatisStateMachine now = machine.get();
         ReadLeases leases = now.leases();
+        now.followers().observeLag(leases.applied(), Math.max(MIN_TOLERATED_LAG_NANOS, lease.toNanos() / 10));
         long applied = Math.min(leases.applied(), clients.confirmed());
         long before = leases.stable();
         // The order matters: the followers' match indexes refer only to entries applied while this member led.

@@ -4,7 +4,10 @@ import io.concordcache.raft.ratis.link.RaftPeers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -29,7 +32,12 @@ public final class FollowerTracker {
 
     /** One term of leadership, with its appenders in the order in which the followers were added. */
     private record Leadership(
-            LeaderState state, RaftServer.Division division, long term, long beganNanos, List<LogAppender> appenders) {
+            LeaderState state,
+            RaftServer.Division division,
+            long term,
+            long beganNanos,
+            List<LogAppender> appenders,
+            Map<RaftPeerId, FollowerLag> lags) {
         boolean isCurrent() {
             DivisionInfo info = division.getInfo();
             return info.isLeader() && info.getCurrentTerm() == term;
@@ -55,7 +63,8 @@ public final class FollowerTracker {
                     division,
                     division.getInfo().getCurrentTerm(),
                     System.nanoTime(),
-                    new CopyOnWriteArrayList<>());
+                    new CopyOnWriteArrayList<>(),
+                    new ConcurrentHashMap<>());
             lead = known;
         }
         List<LogAppender> appenders = known.appenders;
@@ -167,6 +176,35 @@ public final class FollowerTracker {
                 follower.getMatchIndex(),
                 isAwaited.test(RaftPeers.memberId(follower.getId())),
                 follower.getLastRpcResponseTime());
+    }
+
+    /** Samples each follower's {@link FollowerLag}. Call whenever the commit index or a match index has advanced. */
+    public void observeLag(long committed, long toleratedNanos) {
+        Leadership now = lead;
+        if (now == null) {
+            return;
+        }
+        long time = System.nanoTime();
+        for (LogAppender appender : now.appenders) {
+            now.lags
+                    .computeIfAbsent(appender.getFollowerId(), id -> new FollowerLag(toleratedNanos))
+                    .observe(committed, appender.getFollower().getMatchIndex(), time);
+        }
+    }
+
+    /** Returns the delay in milliseconds of each follower that is persistently slower than the quorum, by id. */
+    public Map<String, Long> slowFollowers() {
+        Leadership now = lead;
+        Map<String, Long> slow = new HashMap<>();
+        if (now != null && now.isCurrent()) {
+            now.lags.forEach((id, lag) -> {
+                long nanos = lag.delayNanos(System.nanoTime());
+                if (nanos > 0) {
+                    slow.put(RaftPeers.memberId(id), TimeUnit.NANOSECONDS.toMillis(nanos));
+                }
+            });
+        }
+        return slow;
     }
 
     /** Returns the running appenders. */

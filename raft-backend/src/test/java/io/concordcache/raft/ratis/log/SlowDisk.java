@@ -1,0 +1,30 @@
+package io.concordcache.raft.ratis.log;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** Delays each fsync of the log files below a directory. One instance at a time per JVM. */
+public final class SlowDisk implements AutoCloseable {
+
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    public SlowDisk(Path root, Duration latency) {
+        DurableFiles.observe(path -> {
+            if (path.startsWith(root) && path.getFileName().toString().startsWith("log_")) {
+                try {
+                    var unused = closed.await(latency.toNanos(), TimeUnit.NANOSECONDS);
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        DurableFiles.observe(null);
+        closed.countDown();
+    }
+}
