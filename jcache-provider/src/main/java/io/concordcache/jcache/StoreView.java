@@ -235,6 +235,16 @@ final class StoreView implements CacheStore {
         }
 
         @Override
+        public @Nullable List<@Nullable Entry> getAll(List<Bytes> keys, ReadLevel level) {
+            return StoreView.this.<@Nullable List<@Nullable Entry>>withRetry(unused -> now().getAll(keys, level));
+        }
+
+        @Override
+        public @Nullable CompletableFuture<List<@Nullable Entry>> getAllAsync(List<Bytes> keys, ReadLevel level) {
+            return now().getAllAsync(keys, level);
+        }
+
+        @Override
         public long revision(Bytes key) {
             return now().revision(key);
         }

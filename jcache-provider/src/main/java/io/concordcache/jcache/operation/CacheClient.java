@@ -323,6 +323,12 @@ public final class CacheClient {
         return call(() -> store.getAll(cacheId, keys, level));
     }
 
+    /** Like {@link #getAll}, through the near cache. */
+    List<@Nullable Entry> getAllCached(List<Bytes> keys) {
+        List<@Nullable Entry> entries = this.<@Nullable List<@Nullable Entry>>call(() -> reader.getAll(keys, level));
+        return entries != null ? entries : getAll(keys);
+    }
+
     /** Returns the keys, one encoding each; see {@link LegacyKeyResolver}. */
     public Iterator<Bytes> keys() {
         Iterator<Bytes> stored = call(() -> store.keys(cacheId, level));

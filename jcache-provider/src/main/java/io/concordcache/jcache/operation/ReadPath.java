@@ -200,7 +200,7 @@ public final class ReadPath<K, V> {
             lookups.add(lookup);
             order.add(key);
         }
-        List<@Nullable Entry> entries = client.getAll(bytes);
+        List<@Nullable Entry> entries = client.getAllCached(bytes);
         Map<K, V> values = new LinkedHashMap<>();
         List<K> missing = new ArrayList<>();
         for (int i = 0; i < order.size(); i++) {

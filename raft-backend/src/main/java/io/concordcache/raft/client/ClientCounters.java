@@ -1,18 +1,22 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.wire.Request;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts a client's reads and requests since it connected. Internal. Thread-safe. */
 public final class ClientCounters {
-    /** Keys that a near cache served. */
-    final LongAdder localHits = new LongAdder();
+    /** The hit counters of the open readers. Guarded by this, like the next field. */
+    private final Set<LongAdder> hitCounters = new HashSet<>();
+
+    private long hitsOfClosedReaders;
 
     /** Keys for which a read waited for a member. */
-    final LongAdder remoteReads = new LongAdder();
+    private final LongAdder remoteReads = new LongAdder();
 
     /** Leases that expired or were lost while the client was open. */
     final LongAdder lapsedLeases = new LongAdder();
@@ -21,6 +25,24 @@ public final class ClientCounters {
 
     void sent(Request request) {
         requests.computeIfAbsent(request.getClass(), type -> new LongAdder()).increment();
+        if (request instanceof Request.Read read) {
+            remoteReads.add(read.keys().size());
+        } else if (request instanceof Request.ReadToKeep kept) {
+            remoteReads.add(kept.read().keys().size());
+        } else if (request instanceof Request.ConditionalRead read) {
+            remoteReads.add(read.wanted());
+        }
+    }
+
+    synchronized LongAdder openHitCounter() {
+        LongAdder hits = new LongAdder();
+        hitCounters.add(hits);
+        return hits;
+    }
+
+    synchronized void closeHitCounter(LongAdder hits) {
+        hitCounters.remove(hits);
+        hitsOfClosedReaders += hits.sum();
     }
 
     /** Returns the number of requests by the simple name of their type, without streams and background probes. */
@@ -30,8 +52,10 @@ public final class ClientCounters {
         return counts;
     }
 
-    public long localHits() {
-        return localHits.sum();
+    /** Returns the number of keys that near caches have served. */
+    public synchronized long localHits() {
+        return hitsOfClosedReaders
+                + hitCounters.stream().mapToLong(LongAdder::sum).sum();
     }
 
     public long remoteReads() {

@@ -1,22 +1,20 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.lease.Invalidation;
 import io.concordcache.raft.lease.LeasedNearCache;
 import io.concordcache.raft.lease.SubLeases;
-import io.concordcache.raft.near.HeapEstimator;
-import io.concordcache.raft.near.NearCacheMap;
 import io.concordcache.raft.ratis.link.MemberChannels;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.NearCachePool;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -34,61 +32,64 @@ final class ClientLease implements MemberChannels.Listener {
      */
     private static final long CLOCK_GAP_MILLIS = 200;
 
+    /** After this many consecutive requests without a lease, reads no longer wait for the next one. */
+    private static final int MAX_AWAITED_REFUSALS = 2;
+
+    private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
+
     private final ServerPool servers;
     private final MemberChannels channels;
     private final long longest;
-    private final NearCachePool pool;
+    private final ClientCounters counters;
     private final String name = UUID.randomUUID().toString();
     private final LeasedNearCache copies;
     /** The member that received the last lease request; null if there was none. */
     private final AtomicReference<@Nullable Member> grantor = new AtomicReference<>();
 
-    /** Guarded by this. */
-    private final Map<Long, SharedCache> caches = new HashMap<>();
+    private final AtomicLong reportedHits = new AtomicLong();
 
+    /** Whether the last request yielded a lease that has not been counted as lapsed. */
+    private final AtomicBoolean wasLeased = new AtomicBoolean();
+
+    private volatile CompletableFuture<?> lastRequest = DONE;
+
+    /** Consecutive requests that yielded no lease. */
+    private final AtomicInteger refusals = new AtomicInteger();
+
+    private volatile Protocol protocol = Protocol.UNKNOWN;
     private volatile long wallGap = wallGap();
 
-    private static final class SharedCache {
-        private final LeasedNearCache.CacheView<Entry> copies;
-        private final NearCacheMap<Bytes, LeasedNearCache.CachedRead<Entry>> map;
-        private int readers;
-
-        SharedCache(
-                LeasedNearCache.CacheView<Entry> copies, NearCacheMap<Bytes, LeasedNearCache.CachedRead<Entry>> map) {
-            this.copies = copies;
-            this.map = map;
-        }
+    /** The requests that the grantor understands. */
+    private enum Protocol {
+        UNKNOWN,
+        /** Release 0.3.0 or older. */
+        BASIC,
+        /** Resumable leases and conditional reads. */
+        RESUMABLE
     }
 
     /** @param longest the maximum lease duration; not zero */
-    ClientLease(ServerPool servers, MemberChannels channels, Duration longest, NearCachePool pool) {
-        this.pool = pool;
+    ClientLease(ServerPool servers, MemberChannels channels, Duration longest, ClientCounters counters) {
+        this.counters = counters;
         this.servers = servers;
         this.channels = channels;
         this.longest = longest.toNanos();
         this.copies = new LeasedNearCache(TIMEOUT.toNanos());
     }
 
-    /**
-     * Returns the leased entries of one cache, which all its readers share; each reader must call {@link #close(long)}.
-     */
-    synchronized LeasedNearCache.CacheView<Entry> open(long cacheId, long maxEntries) {
-        SharedCache shared = caches.computeIfAbsent(cacheId, id -> {
-            NearCacheMap<Bytes, LeasedNearCache.CachedRead<Entry>> map = new NearCacheMap<>(
-                    pool, maxEntries, (key, copy) -> HeapEstimator.ofNearCacheEntry(key, copy.entry()));
-            return new SharedCache(copies.open(id, map), map);
-        });
-        shared.readers++;
-        return shared.copies;
+    LeasedNearCache nearCache() {
+        return copies;
     }
 
-    synchronized void close(long cacheId) {
-        SharedCache shared = caches.get(cacheId);
-        if (shared != null && --shared.readers == 0) {
-            caches.remove(cacheId);
-            copies.close(cacheId);
-            shared.map.close();
-        }
+    /** Returns whether this member grants the lease, and is known to support conditional reads. */
+    boolean canRevalidateAt(Member member) {
+        return protocol == Protocol.RESUMABLE && isGrantor(member);
+    }
+
+    /** Compares addresses, because the member's id may have been discovered since. */
+    private boolean isGrantor(Member member) {
+        Member asked = grantor.get();
+        return asked != null && asked.address().equals(member.address());
     }
 
     private static long wallGap() {
@@ -103,62 +104,118 @@ final class ClientLease implements MemberChannels.Listener {
         }
     }
 
+    /**
+     * Requests a lease from the member in use if there is none. Returns a future that completes when waiting for it no longer pays off.
+     * Called before a read goes to a member.
+     */
+    CompletableFuture<?> acquire() {
+        Member current = servers.current();
+        Member before = grantor.get();
+        if (before != null && !isGrantor(current) && grantor.compareAndSet(before, current)) {
+            release(before);
+        }
+        long now = System.nanoTime();
+        renewIfDue(now);
+        return copies.isLeasedAt(now) || refusals.get() >= MAX_AWAITED_REFUSALS ? DONE : lastRequest;
+    }
+
     private void send(LeasedNearCache.LeaseRequest ask) {
         Member asked = servers.current();
+        boolean isOther = !isGrantor(asked);
         Member before = grantor.getAndSet(asked);
         long gap = wallGap();
         boolean isLate = Math.abs(gap - wallGap) > CLOCK_GAP_MILLIS;
         wallGap = gap;
-        if (isLate || (before != null && !before.equals(asked))) {
+        if (before != null && (isLate || isOther)) {
             release(before);
-            return; // the next read requests a new lease
+            renewIfDue(System.nanoTime());
+            return;
         }
-        var unused = channels.call(asked, new Request.Lease(name, ask.lease()), TIMEOUT)
-                .whenComplete((response, failure) -> onLeaseResponse(asked, ask, response));
+        if (!copies.isLeasedAt(ask.since()) && wasLeased.getAndSet(false)) {
+            counters.lapsedLeases.increment();
+        }
+        CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+        lastRequest = done;
+        var unused = request(asked, ask.lease())
+                .handle((response, failure) -> onLeaseResponse(asked, ask, response))
+                .thenCompose(retry -> retry)
+                .whenComplete((nothing, failure) -> done.complete(null));
+    }
+
+    private CompletableFuture<Response> request(Member asked, long lease) {
+        Request basic = new Request.Lease(name, lease);
+        if (protocol == Protocol.BASIC) {
+            return channels.call(asked, basic, TIMEOUT);
+        }
+        long hits = counters.localHits();
+        Request resumable = new Request.ResumableLease(name, lease, Math.max(0, hits - reportedHits.getAndSet(hits)));
+        return channels.call(asked, resumable, TIMEOUT).thenCompose(response -> {
+            boolean isOlder = ResponseMapper.isNotUnderstood(response);
+            if (isGrantor(asked)) {
+                protocol = isOlder ? Protocol.BASIC : Protocol.RESUMABLE;
+            }
+            return isOlder ? channels.call(asked, basic, TIMEOUT) : CompletableFuture.completedFuture(response);
+        });
     }
 
     /** Stops serving entries under the current lease, and notifies the member that granted it. */
     private void release(@Nullable Member before) {
+        protocol = Protocol.UNKNOWN;
         long ended = copies.abandonLease();
         if (before != null && ended != SubLeases.NONE) {
             var unused = channels.call(before, new Request.Dropped(ended, 0, false), TIMEOUT);
         }
     }
 
-    private void onLeaseResponse(Member asked, LeasedNearCache.LeaseRequest ask, @Nullable Response response) {
+    /** Returns the request to another member that replaces a failed one, or a completed future. */
+    private CompletableFuture<?> onLeaseResponse(
+            Member asked, LeasedNearCache.LeaseRequest ask, @Nullable Response response) {
         long now = System.nanoTime();
         if (response instanceof Response.LeaseGrant granted) {
             boolean isLease = granted.lease() != SubLeases.NONE;
             long nanos = isLease ? Math.min(granted.nanos(), longest) : granted.nanos();
-            copies.granted(ask, granted.lease(), nanos, now);
             Response.Invalidate surplus = granted.surplus();
+            copies.granted(
+                    ask,
+                    new SubLeases.Granted(granted.lease(), nanos, surplus == null ? null : invalidation(surplus)),
+                    now);
             if (surplus != null) {
-                invalidate(asked, surplus);
+                acknowledge(asked, surplus, true);
             }
         } else if (response instanceof Response.Failed failed && failed.kind() == Response.Failed.Kind.REJECTED) {
-            copies.granted(ask, SubLeases.NONE, UNKNOWN_NANOS, now);
+            copies.granted(ask, new SubLeases.Granted(SubLeases.NONE, UNKNOWN_NANOS, null), now);
+        } else {
+            copies.failed(ask, now);
+            servers.failOver(asked);
         }
+        if (copies.isLeasedAt(now)) {
+            wasLeased.set(true);
+            refusals.set(0);
+            return DONE;
+        }
+        boolean isAwaited = refusals.incrementAndGet() < MAX_AWAITED_REFUSALS;
+        return isAwaited && !isGrantor(servers.current()) ? acquire() : DONE;
     }
 
     @Override
     public void onPush(Member from, Response news) {
         if (news instanceof Response.Invalidate drop) {
-            invalidate(from, drop);
+            acknowledge(from, drop, copies.drop(invalidation(drop)));
         }
     }
 
-    private void invalidate(Member from, Response.Invalidate drop) {
-        boolean served = copies.drop(
-                new Invalidation(name, drop.lease(), drop.number(), drop.keys(), drop.caches(), drop.everything()));
+    private Invalidation invalidation(Response.Invalidate drop) {
+        return new Invalidation(name, drop.lease(), drop.number(), drop.keys(), drop.caches(), drop.everything());
+    }
+
+    private void acknowledge(Member from, Response.Invalidate drop, boolean served) {
         var unused = channels.call(from, new Request.Dropped(drop.lease(), drop.number(), served), TIMEOUT);
     }
 
     @Override
     public void onDisconnect(Member member) {
-        Member asked = grantor.get();
-        if (asked != null
-                && asked.address().equals(member.address())) { // by address: its id may have been discovered since
-            var unused = copies.abandonLease();
+        if (isGrantor(member)) {
+            release(null);
         }
     }
 

@@ -19,7 +19,6 @@ import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.Stamp;
-import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.log.RatisLogging;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberChannels;
@@ -68,6 +67,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +104,7 @@ public final class ClientStore implements CacheStore {
     /** Null if every linearizable read goes to a member. */
     private final @Nullable ClientLease lease;
 
+    private final @Nullable OwnWriteCacher ownWrites;
     private final Observers observers;
     private final Traces traces;
     private final boolean ownsMemory;
@@ -224,10 +225,17 @@ public final class ClientStore implements CacheStore {
         reads = new RemoteReader(servers, settings.operationTimeout());
         servers.onNewCluster(this::beganAnew);
         servers.onLoadStamp(reads::recordLoadStamp);
-        joined = new ReadBatcher(servers, channels, reads, settings.operationTimeout());
         lease = settings.readLease().isZero()
                 ? null
-                : new ClientLease(servers, channels, settings.readLease(), memory.nearCaches());
+                : new ClientLease(servers, channels, settings.readLease(), counters);
+        joined = new ReadBatcher(
+                servers,
+                channels,
+                reads,
+                settings.operationTimeout(),
+                lease == null ? member -> false : lease::canRevalidateAt);
+        LeasedCacheRegistry leased = lease == null ? null : new LeasedCacheRegistry(lease, joined, memory.nearCaches());
+        ownWrites = lease == null || leased == null ? null : new OwnWriteCacher(servers, reads, lease, leased);
         channels.setListener(connectionListener(servers, lease));
         feeds = new ChangeFeeds(servers, channels, reads, scheduler, settings.operationTimeout());
         readerContext = new NearCacheReader.Context(
@@ -236,9 +244,11 @@ public final class ClientStore implements CacheStore {
                 reads,
                 joined,
                 feeds,
-                lease,
+                leased,
                 new HitReporter(servers, channels, scheduler),
-                memory.nearCaches());
+                memory.nearCaches(),
+                counters,
+                settings.operationTimeout());
         commit.start();
     }
 
@@ -285,7 +295,9 @@ public final class ClientStore implements CacheStore {
         boolean isForwarded = servers.needsForwarding();
         Member asked = servers.leaderOrCurrent();
         Request request = isForwarded ? new Request.Forward(entry) : new Request.Append(entry, "");
-        CompletableFuture<Response> answer = channels.append(asked, request, settings.operationTimeout());
+        Function<Request, CompletableFuture<Response>> call = sent -> channels.append(asked, sent, settings.operationTimeout());
+        CompletableFuture<Response> answer =
+                ownWrites == null ? call.apply(request) : ownWrites.append(asked, entry, request, call);
         return answer.thenApply(response -> {
                     if (isForwarded) {
                         servers.onForwardResponse(asked, response);
@@ -339,7 +351,7 @@ public final class ClientStore implements CacheStore {
     @Override
     public @Nullable Entry get(long cacheId, Bytes key, ReadLevel level) {
         return level == ReadLevel.LINEARIZABLE
-                ? joined.read(cacheId, key, SubLeases.NONE).entry()
+                ? joined.read(cacheId, key)
                 : reads.read(cacheId, List.of(key), level).entries().get(0);
     }
 

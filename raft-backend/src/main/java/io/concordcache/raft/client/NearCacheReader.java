@@ -4,7 +4,6 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.lease.LeasedNearCache;
-import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.near.BoundedStalenessCache;
 import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.store.EntryReader;
@@ -12,10 +11,13 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.NearCachePool;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +37,15 @@ final class NearCacheReader implements EntryReader {
     private final long cacheId;
     private final BoundedStalenessCache copies;
     /** Null if this client takes no leases. */
-    private final @Nullable ClientLease lease;
+    private final @Nullable LeasedCacheRegistry registry;
     /** For linearizable reads, null if this client takes no leases. */
-    private final LeasedNearCache.@Nullable CacheView<Entry> leased;
+    private final @Nullable LeasedCache leased;
 
-    private final LongAdder hits = new LongAdder();
+    /** How long a read waits for a lease or a revalidation before it goes to the member itself. */
+    private final Duration preparationTimeout;
+
+    private final ClientCounters counters;
+    private final LongAdder hits;
     private final HitReporter.Recorder recorder;
     private ChangeFeeds.@Nullable Feed feed;
     private volatile boolean subscribed;
@@ -48,7 +54,7 @@ final class NearCacheReader implements EntryReader {
     /**
      * The components of a client that all its readers share.
      *
-     * @param lease null if the client takes no leases
+     * @param registry null if the client takes no leases
      */
     record Context(
             ServerPool servers,
@@ -56,14 +62,19 @@ final class NearCacheReader implements EntryReader {
             RemoteReader reads,
             ReadBatcher joined,
             ChangeFeeds feeds,
-            @Nullable ClientLease lease,
+            @Nullable LeasedCacheRegistry registry,
             HitReporter reporter,
-            NearCachePool pool) {}
+            NearCachePool pool,
+            ClientCounters counters,
+            Duration operationTimeout) {}
 
     NearCacheReader(long cacheId, NearBounds bounds, Context context) {
         this.joined = context.joined;
-        this.lease = context.lease;
-        this.leased = lease == null ? null : lease.open(cacheId, bounds.maxEntries());
+        this.counters = context.counters;
+        this.hits = counters.openHitCounter();
+        this.preparationTimeout = context.operationTimeout.dividedBy(5);
+        this.registry = context.registry;
+        this.leased = registry == null ? null : registry.open(cacheId, bounds.maxEntries());
         this.servers = context.servers;
         this.channels = context.channels;
         this.reads = context.reads;
@@ -75,8 +86,12 @@ final class NearCacheReader implements EntryReader {
 
     @Override
     public @Nullable Entry get(Bytes key, ReadLevel level) {
-        if (level == ReadLevel.LINEARIZABLE && lease != null && leased != null && !ended) {
-            return linearizable(lease, leased, key);
+        LeasedCache cache = leasedFor(level);
+        if (cache != null) {
+            LeasedNearCache.CachedRead<Entry> cached = leasedEntry(cache, key);
+            return cached != null
+                    ? hit(cache, key, cached.entry())
+                    : readThrough(cache, List.of(key)).get(0);
         }
         if (level == ReadLevel.LINEARIZABLE || ended) {
             return reads.read(cacheId, List.of(key), level).entries().get(0);
@@ -96,43 +111,91 @@ final class NearCacheReader implements EntryReader {
         return found;
     }
 
-    private @Nullable Entry linearizable(ClientLease from, LeasedNearCache.CacheView<Entry> kept, Bytes key) {
-        LeasedNearCache.CachedRead<Entry> copy = leasedEntry(from, kept, key);
-        if (copy != null) {
-            return copy.entry();
-        }
-        LeasedNearCache.Load load = kept.begin(key);
-        ReadBatcher.Result found = joined.read(cacheId, key, load == null ? SubLeases.NONE : load.lease());
-        if (load != null && found.kept()) {
-            kept.loaded(load, found.entry());
-        }
-        if (found.entry() == null) {
-            recorder.miss();
-        }
-        return found.entry();
+    /** Returns the leased near cache if it serves this level, or null. */
+    private @Nullable LeasedCache leasedFor(ReadLevel level) {
+        return level == ReadLevel.LINEARIZABLE && !ended ? leased : null;
     }
 
-    private LeasedNearCache.@Nullable CachedRead<Entry> leasedEntry(
-            ClientLease from, LeasedNearCache.CacheView<Entry> kept, Bytes key) {
-        servers.checkOpen();
-        long now = System.nanoTime();
-        from.renewIfDue(now);
-        LeasedNearCache.CachedRead<Entry> copy = kept.get(key, now);
-        Entry entry = copy == null ? null : copy.entry();
-        if (copy == null || (entry != null && mayHaveExpired(entry.expiresAtMillis()))) {
+    @Override
+    public @Nullable List<@Nullable Entry> getAll(List<Bytes> keys, ReadLevel level) {
+        LeasedCache cache = leasedFor(level);
+        if (cache == null || keys.isEmpty()) {
             return null;
         }
+        List<@Nullable Entry> cached = leasedEntries(cache, keys);
+        return cached != null ? cached : readThrough(cache, keys);
+    }
+
+    private List<@Nullable Entry> readThrough(LeasedCache cache, List<Bytes> keys) {
+        long began = System.nanoTime();
+        servers.checkAvailable(ReadLevel.LINEARIZABLE, began);
+        var unused = joined.await(cache.prepare(keys), preparationTimeout, began);
+        List<@Nullable Entry> found = joined.await(cachedOrRead(cache, keys), began);
+        return found != null ? found : joined.retry(cacheId, keys, began);
+    }
+
+    @Override
+    public @Nullable CompletableFuture<List<@Nullable Entry>> getAllAsync(List<Bytes> keys, ReadLevel level) {
+        LeasedCache cache = leasedFor(level);
+        if (cache == null || keys.isEmpty() || servers.isInOutage()) {
+            return null;
+        }
+        return cache.prepare(keys)
+                .thenCompose(prepared -> cachedOrRead(cache, keys))
+                .thenApply(found -> {
+                    if (found == null) {
+                        throw new StoreUnavailableException("not read: the first attempt has failed");
+                    }
+                    return found;
+                });
+    }
+
+    private CompletableFuture<@Nullable List<@Nullable Entry>> cachedOrRead(LeasedCache cache, List<Bytes> keys) {
+        List<@Nullable Entry> cached = leasedEntries(cache, keys);
+        if (cached != null) {
+            return CompletableFuture.<@Nullable List<@Nullable Entry>>completedFuture(cached);
+        }
+        return cache.read(keys).whenComplete((found, failure) -> {
+            if (found != null && found.contains(null)) {
+                recorder.miss();
+            }
+        });
+    }
+
+    private LeasedNearCache.@Nullable CachedRead<Entry> leasedEntry(LeasedCache cache, Bytes key) {
+        servers.checkOpen();
+        LeasedNearCache.CachedRead<Entry> copy = cache.get(key);
+        return copy == null || mayHaveExpired(copy.entry()) ? null : copy;
+    }
+
+    /** Returns the entries and counts the hits, or returns null if the near cache cannot serve all keys. */
+    private @Nullable List<@Nullable Entry> leasedEntries(LeasedCache cache, List<Bytes> keys) {
+        servers.checkOpen();
+        List<LeasedNearCache.CachedRead<Entry>> cached = cache.getAll(keys);
+        if (cached == null || cached.stream().anyMatch(copy -> mayHaveExpired(copy.entry()))) {
+            return null;
+        }
+        List<@Nullable Entry> entries = new ArrayList<>(keys.size());
+        for (int i = 0; i < keys.size(); i++) {
+            entries.add(hit(cache, keys.get(i), cached.get(i).entry()));
+        }
+        return entries;
+    }
+
+    /** Counts a hit, and returns its entry. */
+    private @Nullable Entry hit(LeasedCache cache, Bytes key, @Nullable Entry entry) {
         hits.increment();
-        if (entry != null) {
+        if (entry != null && cache.wantsHits()) {
             recorder.hit(key);
         }
-        return copy;
+        return entry;
     }
 
     /** An entry may have expired by the clock before the log has removed it. */
-    private boolean mayHaveExpired(long expiresAtMillis) {
-        return expiresAtMillis != Expiry.NEVER
-                && expiresAtMillis <= reads.clock().latest();
+    private boolean mayHaveExpired(@Nullable Entry entry) {
+        return entry != null
+                && entry.expiresAtMillis() != Expiry.NEVER
+                && entry.isExpiredAt(reads.clock().latest());
     }
 
     /**
@@ -140,37 +203,42 @@ final class NearCacheReader implements EntryReader {
      */
     @Override
     public long revision(Bytes key) {
-        LeasedNearCache.CachedRead<Entry> copy = leased == null || ended ? null : leased.get(key, System.nanoTime());
+        LeasedNearCache.CachedRead<Entry> copy =
+                leased == null || ended ? null : leased.view().get(key, System.nanoTime());
         Entry entry = copy == null ? null : copy.entry();
         return entry == null ? NO_REVISION : entry.version();
     }
 
     @Override
     public boolean isAt(Bytes key, long revision, long expiresAtMillis, ReadLevel level) {
-        if (level != ReadLevel.LINEARIZABLE || revision == NO_REVISION || lease == null || leased == null || ended) {
+        LeasedCache cache = leasedFor(level);
+        if (cache == null || revision == NO_REVISION) {
             return false;
         }
-        LeasedNearCache.CachedRead<Entry> copy = leasedEntry(lease, leased, key);
+        LeasedNearCache.CachedRead<Entry> copy = leasedEntry(cache, key);
         Entry entry = copy == null ? null : copy.entry();
-        return entry != null && entry.version() == revision && entry.expiresAtMillis() == expiresAtMillis;
+        return entry != null
+                && entry.version() == revision
+                && entry.expiresAtMillis() == expiresAtMillis
+                && hit(cache, key, entry) != null;
     }
 
     @Override
     public BooleanSupplier watchAbsence(Bytes key) {
-        ClientLease from = lease;
-        LeasedNearCache.CacheView<Entry> kept = leased;
-        if (from == null || kept == null || ended || linearizable(from, kept, key) != null) {
+        LeasedCache cache = leasedFor(ReadLevel.LINEARIZABLE);
+        if (cache == null || get(key, ReadLevel.LINEARIZABLE) != null) {
             return () -> false;
         }
-        LeasedNearCache.CachedRead<Entry> miss = kept.get(key, System.nanoTime());
-        return () -> miss != null && miss.equals(leasedEntry(from, kept, key));
+        LeasedNearCache.CachedRead<Entry> miss = cache.get(key);
+        return () -> miss != null && miss.entry() == null && miss.equals(leasedEntry(cache, key));
     }
 
     @Override
     public @Nullable Entry copy(Bytes key, ReadLevel level) {
-        if (level == ReadLevel.LINEARIZABLE && lease != null && leased != null && !ended) {
-            LeasedNearCache.CachedRead<Entry> copy = leasedEntry(lease, leased, key);
-            return copy == null ? null : copy.entry();
+        LeasedCache cache = leasedFor(level);
+        if (cache != null) {
+            LeasedNearCache.CachedRead<Entry> copy = leasedEntry(cache, key);
+            return copy == null || copy.entry() == null ? null : hit(cache, key, copy.entry());
         }
         return level == ReadLevel.LINEARIZABLE || ended ? null : cachedEntry(key, level);
     }
@@ -231,8 +299,9 @@ final class NearCacheReader implements EntryReader {
         }
         copies.close();
         recorder.close();
-        if (lease != null) {
-            lease.close(cacheId);
+        counters.closeHitCounter(hits);
+        if (registry != null) {
+            registry.close(cacheId);
         }
     }
 }

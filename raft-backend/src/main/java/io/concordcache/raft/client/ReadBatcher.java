@@ -9,7 +9,6 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Request;
-import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,30 +29,19 @@ final class ReadBatcher {
     private static final int MAX_KEYS = 256;
     private static final int MAX_IN_FLIGHT = 2;
 
-    /**
-     * The result of a read.
-     *
-     * @param entry null if there is none
-     * @param kept whether it may be cached under the lease
-     */
-    record Result(@Nullable Entry entry, boolean kept) {}
+    private static final class PendingRead extends CompletableFuture<@Nullable ReadResult> {
+        private final Request.ConditionalRead read;
 
-    private static final class PendingRead extends CompletableFuture<@Nullable Result> {
-        private final long cacheId;
-        private final Bytes key;
-        private final long lease;
-
-        PendingRead(long cacheId, Bytes key, long lease) {
-            this.cacheId = cacheId;
-            this.key = key;
-            this.lease = lease;
+        PendingRead(Request.ConditionalRead read) {
+            this.read = read;
         }
 
         boolean canBatchWith(PendingRead other) {
-            return cacheId == other.cacheId && lease == other.lease;
+            return read.cacheId() == other.read.cacheId() && read.lease() == other.read.lease();
         }
     }
 
+    private final Predicate<Member> canRevalidateAt;
     private final ServerPool servers;
     private final MemberChannels channels;
     private final RemoteReader reads;
@@ -63,7 +52,14 @@ final class ReadBatcher {
     private final Queue<PendingRead> waiting = new ArrayDeque<>();
     private int inFlight;
 
-    ReadBatcher(ServerPool servers, MemberChannels channels, RemoteReader reads, Duration operationTimeout) {
+    /** @param canRevalidateAt whether a member supports conditional reads */
+    ReadBatcher(
+            ServerPool servers,
+            MemberChannels channels,
+            RemoteReader reads,
+            Duration operationTimeout,
+            Predicate<Member> canRevalidateAt) {
+        this.canRevalidateAt = canRevalidateAt;
         this.operationTimeout = operationTimeout;
         // A member without a quorum responds late, and a timeout closes the connection, failing all other calls on it.
         this.batchTimeout = operationTimeout.dividedBy(2);
@@ -72,37 +68,46 @@ final class ReadBatcher {
         this.reads = reads;
     }
 
-    /**
-     * Reads a key; blocks.
-     *
-     * @param lease the lease under which to cache the entry, or {@link SubLeases#NONE}
-     */
-    Result read(long cacheId, Bytes key, long lease) {
+    /** Reads a key without the near cache; blocks. */
+    @Nullable
+    Entry read(long cacheId, Bytes key) {
         servers.checkOpen();
         long began = System.nanoTime();
-        Runnable checkAvailable = () -> servers.checkAvailable(ReadLevel.LINEARIZABLE, began);
-        checkAvailable.run();
-        PendingRead wanted = new PendingRead(cacheId, key, lease);
+        servers.checkAvailable(ReadLevel.LINEARIZABLE, began);
+        ReadResult found = await(
+                submit(new Request.ConditionalRead(cacheId, List.of(key), List.of(0L), 1, SubLeases.NONE)), began);
+        return (found != null ? found.entries() : retry(cacheId, List.of(key), began)).get(0);
+    }
+
+    /** Makes one attempt at a read, without blocking. The future yields null if it fails. Only reads of one wanted key are batched. */
+    CompletableFuture<@Nullable ReadResult> submit(Request.ConditionalRead read) {
+        if (read.keys().size() > 1 || read.wanted() == 0) {
+            return call(read);
+        }
+        PendingRead wanted = new PendingRead(read);
         synchronized (waiting) {
             waiting.add(wanted);
         }
         sendNext();
-        Result found = await(wanted, checkAvailable);
-        if (found != null) {
-            return found;
-        }
-        // Retry without batching, with failover and with an error that names the cause.
-        Duration left = operationTimeout.minusNanos(System.nanoTime() - began);
-        return new Result(
-                reads.read(cacheId, List.of(key), ReadLevel.LINEARIZABLE, left)
-                        .entries()
-                        .get(0),
-                false);
+        return wanted;
     }
 
-    private @Nullable Result await(PendingRead wanted, Runnable checkAvailable) {
+    /** Repeats a read that began at this {@link System#nanoTime}: without batching, with failover, and with an error that names the cause. */
+    List<@Nullable Entry> retry(long cacheId, List<Bytes> keys, long began) {
+        return reads.read(cacheId, keys, ReadLevel.LINEARIZABLE, operationTimeout.minusNanos(System.nanoTime() - began))
+                .entries();
+    }
+
+    /** Waits for an attempt of a read that began at this {@link System#nanoTime}; null if it fails. */
+    <T> @Nullable T await(CompletableFuture<@Nullable T> attempt, long began) {
+        return await(attempt, batchTimeout, began);
+    }
+
+    /** As {@link #await(CompletableFuture, long)}, with this timeout. */
+    <T> @Nullable T await(CompletableFuture<@Nullable T> attempt, Duration timeout, long began) {
         try {
-            return CircuitBreaker.<@Nullable Result>poll(wanted, batchTimeout.toNanos(), checkAvailable);
+            return CircuitBreaker.<@Nullable T>poll(
+                    attempt, timeout.toNanos(), () -> servers.checkAvailable(ReadLevel.LINEARIZABLE, began));
         } catch (ExecutionException | TimeoutException e) {
             return null;
         } catch (InterruptedException e) {
@@ -140,42 +145,42 @@ final class ReadBatcher {
     }
 
     private void send(List<PendingRead> together) {
-        PendingRead first = together.get(0);
-        Request.Read read = new Request.Read(
-                first.cacheId, together.stream().map(wanted -> wanted.key).toList(), ReadLevel.LINEARIZABLE, 0);
-        Request request = first.lease == SubLeases.NONE ? read : new Request.ReadToKeep(read, first.lease);
-        Member asked = servers.current();
-        CompletableFuture<Response> answer;
-        try {
-            answer = channels.call(asked, request, batchTimeout);
-        } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
-        }
-        var unused = answer.whenComplete((response, failure) -> {
+        Request.ConditionalRead first = together.get(0).read;
+        Request.ConditionalRead all = together.size() == 1
+                ? first
+                : new Request.ConditionalRead(
+                        first.cacheId(),
+                        together.stream().map(each -> each.read.keys().get(0)).toList(),
+                        together.stream()
+                                .map(each -> each.read.versions().get(0))
+                                .toList(),
+                        together.size(),
+                        first.lease());
+        var unused = call(all).whenComplete((result, failure) -> {
             synchronized (waiting) {
                 inFlight--;
             }
-            if (failure != null) {
-                servers.failOver(asked);
-            }
             sendNext();
-            completeBatch(together, response);
+            for (int i = 0; i < together.size(); i++) {
+                together.get(i)
+                        .complete(result != null && result.entries().size() == together.size() ? result.at(i) : null);
+            }
         });
     }
 
-    private void completeBatch(List<PendingRead> together, @Nullable Response response) {
-        Response.Entries entries = response instanceof Response.LeasedEntries some
-                ? some.entries()
-                : response instanceof Response.Entries all ? all : null;
-        if (entries == null || entries.entries().size() != together.size()) {
-            together.forEach(wanted -> wanted.complete(null));
-            return;
-        }
-        reads.recordResponse(entries);
-        for (int i = 0; i < together.size(); i++) {
-            boolean kept = response instanceof Response.LeasedEntries some
-                    && some.cacheable().get(i);
-            together.get(i).complete(new Result(entries.entries().get(i), kept));
+    private CompletableFuture<@Nullable ReadResult> call(Request.ConditionalRead read) {
+        Member asked = servers.current();
+        try {
+            return channels.call(
+                            asked, canRevalidateAt.test(asked) ? read : LeasedRead.unconditional(read), batchTimeout)
+                    .<@Nullable ReadResult>handle((response, failure) -> {
+                        if (failure != null) {
+                            servers.failOver(asked);
+                        }
+                        return reads.resultOf(response);
+                    });
+        } catch (RuntimeException e) {
+            return CompletableFuture.<@Nullable ReadResult>completedFuture(null); // the retry reports it
         }
     }
 }

@@ -8,8 +8,10 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** Reads from a member, and tracks the highest log index and timestamps that this client has seen. Thread-safe. */
 final class RemoteReader {
@@ -63,6 +65,23 @@ final class RemoteReader {
                 lastStamp.accumulateAndGet(entry.version(), Math::max);
             }
         }
+    }
+
+    /** Records a response, and returns its content; null if it is not that of a successful read. */
+    @Nullable
+    ReadResult resultOf(@Nullable Response response) {
+        if (response instanceof Response.ConditionalEntries found) {
+            recordResponse(found.entries());
+            return new ReadResult(found.entries().entries(), found.cacheable(), true, found.wantsHits());
+        } else if (response instanceof Response.LeasedEntries found) {
+            recordResponse(found.entries());
+            return new ReadResult(found.entries().entries(), found.cacheable(), false, true);
+        } else if (response instanceof Response.Entries found) {
+            recordResponse(found);
+            return new ReadResult(
+                    found.entries(), Collections.nCopies(found.entries().size(), false), false, true);
+        }
+        return null;
     }
 
     /** Records that the client has seen the log up to this index. */

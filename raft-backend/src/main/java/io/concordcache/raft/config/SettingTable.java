@@ -628,8 +628,8 @@ final class SettingTable {
     static final Setting<Long> NEAR_CACHE_MAX_ENTRIES = Setting.of(
                     "near-cache-max-entries",
                     SettingType.count("number of entries", 1, 1_000_000_000L),
-                    10_000L,
-                    "The maximum number of near-cache entries.")
+                    1_000_000L,
+                    "The maximum number of near-cache entries. With the default, `memory.max` usually bounds the near caches first.")
             .withTradeOffs(
                     "Hits deserialize their value, and on a client cost a round trip.",
                     "The near cache takes heap in addition to the entries.")

@@ -511,6 +511,15 @@ public final class CacheState {
         return null;
     }
 
+    /** Returns the first chunk of this chunk's command; null if it has not been applied. Thread-safe. */
+    public @Nullable Bytes firstChunkOf(Command.Part part) {
+        if (part.index() == 0) {
+            return part.content();
+        }
+        ChunkedTransfer transfer = transfers.get(part.transfer());
+        return transfer == null ? null : transfer.parts().stream().findFirst().orElse(null);
+    }
+
     /** Returns the bytes received so far of this chunk's command, including this chunk. Thread-safe. */
     public long bytesWith(Command.Part part) {
         ChunkedTransfer before = part.index() == 0 ? null : transfers.get(part.transfer());

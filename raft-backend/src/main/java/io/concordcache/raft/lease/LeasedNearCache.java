@@ -2,10 +2,15 @@ package io.concordcache.raft.lease;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Slot;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  *     previous member that the lease is released.
  * </ul>
  *
+ * <p>Entries outlive their lease. They serve again when the member resumes it. Under another lease they are <i>unverified</i> until they
+ * are loaded again, for which the member need not send unchanged values.
+ *
  * <p>Thread-safe; a hit takes no lock. The entries are stored in the caller's maps, which may evict freely.
  */
 public final class LeasedNearCache {
@@ -40,7 +48,11 @@ public final class LeasedNearCache {
         /** The expiry time; only increases. */
         volatile long end;
 
+        /** The number of the newest invalidation received. Guarded by the near cache. */
+        long lastInvalidation;
+
         Lease(long number, long end) {
+            this.lastInvalidation = number;
             this.number = number;
             this.end = end;
         }
@@ -49,6 +61,10 @@ public final class LeasedNearCache {
     /** A generation of one cache's entries. Replacing it invalidates all of them at once. */
     private static final class Generation {
         final Lease lease;
+
+        /** How far the search for unverified entries has come; null before it begins. Guarded by this. */
+        @Nullable
+        Iterator<? extends Map.Entry<Bytes, ? extends CachedRead<?>>> scan;
 
         Generation(Lease lease) {
             this.lease = lease;
@@ -62,11 +78,13 @@ public final class LeasedNearCache {
      */
     public static final class CachedRead<V> {
         private final @Nullable V entry;
-        private final Generation scope;
+        private final @Nullable Generation scope;
+        private final boolean isOwnWrite;
         /** Readers write it only if it is not yet set. */
         private boolean served;
 
-        private CachedRead(@Nullable V entry, Generation scope) {
+        private CachedRead(@Nullable V entry, @Nullable Generation scope, boolean isOwnWrite) {
+            this.isOwnWrite = isOwnWrite;
             this.entry = entry;
             this.scope = scope;
         }
@@ -108,7 +126,7 @@ public final class LeasedNearCache {
     /** The number of invalidations received per stripe of keys. */
     private final AtomicLongArray drops = new AtomicLongArray(STRIPES);
 
-    private @Nullable Lease lease;
+    private volatile @Nullable Lease lease;
     private @Nullable LeaseRequest asked;
     private volatile boolean begun;
     private volatile long nextAsk;
@@ -133,12 +151,6 @@ public final class LeasedNearCache {
             return null; // another thread was faster
         }
         Lease known = lease;
-        if (known != null && now - known.end >= 0) {
-            // The lease has expired. If the member still considers it valid, the member's clock may have been
-            // suspended.
-            end();
-            known = null;
-        }
         LeaseRequest next = new LeaseRequest(known == null ? SubLeases.NONE : known.number, now);
         asked = next;
         scheduleLeaseRequest(now + timeout);
@@ -150,8 +162,31 @@ public final class LeasedNearCache {
         begun = true;
     }
 
-    /** Handles the member's {@link SubLeases.Granted} response. */
-    public synchronized void granted(LeaseRequest ask, long number, long nanos, long now) {
+    /** Returns the number of the lease, which may have lapsed; {@link SubLeases#NONE} if there is none. */
+    public long leaseNumber() {
+        Lease known = lease;
+        return known == null ? SubLeases.NONE : known.number;
+    }
+
+    /** Returns whether there is a lease that expires after this time. */
+    public boolean isLeasedAt(long time) {
+        Lease known = lease;
+        return known != null && time - known.end < 0;
+    }
+
+    /** Handles the member's response. The caller then acknowledges the invalidation in it, if there is one. */
+    public synchronized void granted(LeaseRequest ask, SubLeases.Granted granted, long now) {
+        applyMissed(granted.surplus()); // first, because readers rely on the lease as soon as it is extended
+        granted(ask, granted.lease(), granted.nanos(), now);
+    }
+
+    private void applyMissed(@Nullable Invalidation missed) {
+        if (missed != null) {
+            var unused = drop(missed);
+        }
+    }
+
+    synchronized void granted(LeaseRequest ask, long number, long nanos, long now) {
         if (!ask.equals(asked)) {
             return; // it is for an earlier lease, or another response arrived first
         }
@@ -162,13 +197,22 @@ public final class LeasedNearCache {
             scheduleLeaseRequest(now + nanos);
             return;
         }
-        if (known == null || known.number != number || now - known.end >= 0) {
-            end();
-            begin(new Lease(number, ask.since + nanos));
-        } else if (ask.since + nanos - known.end > 0) {
-            known.end = ask.since + nanos;
+        long end = ask.since + nanos;
+        if (known == null || known.number != number) {
+            begin(new Lease(number, end));
+        } else if (nanos > 0 && end - known.end > 0) {
+            known.end = end;
         }
-        scheduleLeaseRequest(now + Math.max(nanos / RENEWALS, timeout / MAX_RENEWALS_PER_TIMEOUT));
+        long delay = Math.max(nanos / RENEWALS, timeout / MAX_RENEWALS_PER_TIMEOUT);
+        scheduleLeaseRequest(now + (end - now > 0 ? Math.min(delay, end - now) : delay));
+    }
+
+    /** Handles a request that failed, so that it is repeated before its timeout. */
+    public synchronized void failed(LeaseRequest ask, long now) {
+        if (ask.equals(asked)) {
+            asked = null;
+            scheduleLeaseRequest(now + timeout / MAX_RENEWALS_PER_TIMEOUT);
+        }
     }
 
     private void begin(Lease next) {
@@ -183,7 +227,7 @@ public final class LeasedNearCache {
      * @return the number of that lease; {@link SubLeases#NONE} if there was none
      */
     public synchronized long abandonLease() {
-        long ended = lease == null ? SubLeases.NONE : lease.number;
+        long ended = leaseNumber();
         asked = null;
         begun = false;
         end();
@@ -193,7 +237,7 @@ public final class LeasedNearCache {
     private void end() {
         if (lease != null) {
             lease = null;
-            caches.values().forEach(CacheView::end);
+            caches.values().forEach(copies -> copies.scope = null);
         }
     }
 
@@ -207,11 +251,14 @@ public final class LeasedNearCache {
     public synchronized boolean drop(Invalidation drop) {
         Lease known = lease;
         if (known == null || known.number != drop.lease()) {
-            return false; // the entries of that lease are already gone
+            return false; // the entries of that lease are already unverified
         }
         if (drop.everything()) {
             var unused = abandonLease();
             return true;
+        }
+        if (drop.number() - known.lastInvalidation > 0) {
+            known.lastInvalidation = drop.number();
         }
         boolean served = false;
         for (long cacheId : drop.caches()) {
@@ -268,6 +315,8 @@ public final class LeasedNearCache {
      */
     public final class CacheView<V> {
         private final ConcurrentMap<Bytes, CachedRead<V>> map;
+        private final OwnWritePolicy ownWrites = new OwnWritePolicy();
+
         /** Null while there is no lease. */
         private volatile @Nullable Generation scope;
 
@@ -294,8 +343,98 @@ public final class LeasedNearCache {
             }
             if (!copy.served) {
                 copy.served = true;
+                if (copy.isOwnWrite) {
+                    ownWrites.onFirstRead();
+                }
             }
             return copy;
+        }
+
+        /** Returns the entries of all keys as of one instant, or null if {@link #get} does not serve them all. */
+        @SuppressWarnings("ReferenceEquality") // an equal entry may have been loaded after that instant
+        public @Nullable List<CachedRead<V>> getAll(List<Bytes> keys, LongSupplier clock) {
+            List<CachedRead<V>> copies = new ArrayList<>(keys.size());
+            for (Bytes key : keys) {
+                CachedRead<V> copy = map.get(key);
+                if (copy == null) {
+                    return null;
+                }
+                copies.add(copy);
+            }
+            // An entry that was cached before this time, and may serve a read that starts at it, is current at this
+            // time.
+            long now = clock.getAsLong();
+            for (int i = 0; i < keys.size(); i++) {
+                if (get(keys.get(i), now) != copies.get(i)) {
+                    return null;
+                }
+            }
+            return copies;
+        }
+
+        /** Returns the entry of a key even if it may be stale, or null. */
+        public @Nullable CachedRead<V> peek(Bytes key) {
+            return map.get(key);
+        }
+
+        /** Returns the keys of further unverified entries, each at most once per lease. */
+        public List<Bytes> nextUnverified(int maxKeys, long maxBytes) {
+            Generation current = scope;
+            if (current == null) {
+                return List.of();
+            }
+            List<Bytes> keys = new ArrayList<>();
+            synchronized (current) {
+                var scan = current.scan == null ? map.entrySet().iterator() : current.scan;
+                for (long bytes = 0; keys.size() < maxKeys && bytes < maxBytes && scan.hasNext(); ) {
+                    Map.Entry<Bytes, ? extends CachedRead<?>> next = scan.next();
+                    CachedRead<?> copy = next.getValue();
+                    if (copy.scope != current) {
+                        keys.add(next.getKey());
+                        bytes += next.getKey().length();
+                    }
+                }
+                current.scan = scan;
+            }
+            return keys;
+        }
+
+        /** Removes an entry that has turned out to be stale. */
+        public void discard(Bytes key, CachedRead<V> copy) {
+            map.remove(key, copy);
+        }
+
+        /** Returns whether to cache the value that this client is about to write. */
+        public boolean admitOwnWrite(Bytes key) {
+            if (!ownWrites.admit()) {
+                return false;
+            }
+            CachedRead<V> copy = map.get(key);
+            if (copy != null && copy.entry == null) {
+                copy.served = true; // a miss that is followed by a load is no reason for the member to back off
+            }
+            return true;
+        }
+
+        /** Keeps a value that this client has written as an unverified entry. */
+        public void written(Bytes key, V entry) {
+            map.put(key, new CachedRead<>(entry, null, true));
+        }
+
+        /**
+         * As {@link #begin(Bytes)}, but called after the response: for a read that follows a write in one request, and must survive the
+         * invalidation by that write. Returns null if a later invalidation has overtaken the response.
+         *
+         * @param number the lease under which the member has registered the key
+         * @param sequence its {@link SubLeases#sequence} before it did
+         */
+        public @Nullable Load beginAfter(Bytes key, long number, long sequence) {
+            synchronized (LeasedNearCache.this) {
+                Lease known = lease;
+                return known != null && known.number == number && known.lastInvalidation - sequence <= 0
+                        ? begin(key)
+                        : null;
+            }
         }
 
         /**
@@ -318,12 +457,25 @@ public final class LeasedNearCache {
             map.compute(
                     load.key,
                     (key, present) -> scope == load.scope && drops.get(stripe(key)) == load.drops
-                            ? new CachedRead<>(entry, load.scope)
+                            ? replacement(present, entry, load.scope)
                             : present);
+        }
+
+        private CachedRead<V> replacement(@Nullable CachedRead<V> present, @Nullable V entry, Generation current) {
+            if (present != null && present.scope == current && Objects.equals(present.entry, entry)) {
+                return present;
+            }
+            CachedRead<V> copy = new CachedRead<>(entry, current, present != null && present.isOwnWrite);
+            copy.served = present != null && present.served;
+            return copy;
         }
 
         private boolean remove(Bytes key) {
             CachedRead<V> copy = map.remove(key);
+            if (copy != null && copy.isOwnWrite && !copy.served) {
+                ownWrites.onInvalidatedUnread();
+                return true; // the member's backoff would also affect readers
+            }
             return copy != null && copy.served;
         }
 

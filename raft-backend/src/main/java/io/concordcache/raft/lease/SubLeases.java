@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The member must follow this protocol:
  * <ul>
- * <li>When a client requests or renews a lease, call {@link #renew}.
+ * <li>When a client requests, renews or resumes a lease, call {@link #renewResumable}; for one of release 0.3.0, {@link #renew}.
  * <li>When a client wants to cache what it reads, call {@link #tryRegister} after the linearizable read.
  * <li>Before appending entries to the log, as follower or leader, call {@link #appending}. Send the
  *     {@link Invalidation}s to the clients, and pass their acknowledgements to {@link #acknowledge}.
@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <li>To release the member's own lease, or if its clock may have been suspended, revoke that lease locally and then
  *     call {@link #revokeAll}. Release it only once {@link #allLeasesEnded} is true.
  * </ul>
+ *
+ * <p>An expired resumable lease has <i>lapsed</i>: it keeps its registrations and queues its invalidations, and no write waits for it.
  *
  * <p>A leader change needs no action, because the new leader also waits for this member. One instance lives as long as
  * the process, across restarts of the Raft server.
@@ -56,11 +58,11 @@ public final class SubLeases {
     /** Renewals per lease period. */
     private static final int RENEWALS = 3;
 
-    /**
-     * For how many lease periods a client must keep sending timely requests after writes had to wait for its lease to
-     * expire.
-     */
-    private static final int PROBATION = 10;
+    /** How long a lapsed lease can be resumed. */
+    private static final long MAX_LAPSE_NANOS = 3_600_000_000_000L;
+
+    /** The most heap that the queued invalidations of a lapsed lease may take, which also bounds their message. */
+    private static final long MAX_QUEUED_BYTES = 4 << 20;
 
     /** Above this fraction of the budget, clients' oldest entries are invalidated to make room for new ones. */
     private static final double TRIM_ABOVE = 0.8;
@@ -72,8 +74,8 @@ public final class SubLeases {
      *     lease was granted
      * @param nanos the duration, from the time that the client took before sending the request; 0 if the lease is not
      *     extended. Without a lease, the delay before retrying
-     * @param surplus entries that the client must invalidate because it holds more than this member tracks; null for
-     *     none
+     * @param surplus entries that the client must invalidate before it relies on this grant: those that changed while the lease had
+     *     lapsed, or more than this member tracks; null for none
      */
     public record Granted(long lease, long nanos, @Nullable Invalidation surplus) {}
 
@@ -120,25 +122,21 @@ public final class SubLeases {
         long end;
         boolean calledBack;
 
-        // Invalidations collected for the log entry being processed
+        boolean isResumable;
+        boolean hasLapsed;
+        long queuedBytes;
+
+        /** The invalidations from the last lapse, until the client acknowledges them. */
+        @Nullable
+        Invalidation missed;
+
+        // Invalidations collected for the log entry being processed, or since the lease lapsed
         final List<Slot> keys = new ArrayList<>();
         final Set<Long> caches = new LinkedHashSet<>();
 
-        Lease(long number, String client, long end) {
+        Lease(long number, String client) {
             this.number = number;
             this.client = client;
-            this.end = end;
-        }
-    }
-
-    /** A client on probation, because writes had to wait for its lease to expire. */
-    private static final class Probation {
-        long since;
-        long heard;
-
-        Probation(long now) {
-            since = now;
-            heard = now;
         }
     }
 
@@ -147,12 +145,16 @@ public final class SubLeases {
     private final int mostCopies;
     private final IndexBudget budget;
     private final Map<Long, Lease> leases = new HashMap<>();
+
+    /** Oldest first. */
+    private final Map<Long, Lease> lapsed = new LinkedHashMap<>();
+
     private final KeyHolderIndex<Lease> holders = new KeyHolderIndex<>();
     private final TreeSet<Registration> expiring =
             new TreeSet<>(Comparator.<Registration>comparingLong(note -> note.expiresAtMillis)
                     .thenComparingLong(note -> note.number));
     private final KeyWriteSketch writeSketch = new KeyWriteSketch();
-    private final Map<String, Probation> late = new HashMap<>();
+    private final ClientProbation probation;
     private final InvalidationCollector touching = new InvalidationCollector();
 
     /** The log indexes that are held back, each with its number of unacknowledged invalidations. */
@@ -169,6 +171,7 @@ public final class SubLeases {
     private long indexBytes;
     private long notes;
     private long invalidationsSent;
+    private long lapses;
     private long lastNumber;
     private long newestIndex;
     private long newestMillis = Long.MIN_VALUE;
@@ -193,6 +196,7 @@ public final class SubLeases {
             LongUnaryOperator own, long first, long longestNanos, int mostCopies, long lastIndex, IndexBudget budget) {
         this.budget = budget;
         this.own = own;
+        this.probation = new ClientProbation(longestNanos);
         this.lastNumber = first;
         this.longest = longestNanos;
         this.mostCopies = mostCopies;
@@ -227,52 +231,119 @@ public final class SubLeases {
         // Under the lock, so that a thread that revokes the member's lease and then the sub-leases sees all that relied
         // on it.
         long length = Math.min(longest, own.applyAsLong(now));
-        Lease lease = leases.get(number);
-        if (lease == null || lease.calledBack) {
-            if (length <= 0 || isOnProbation(client, now)) {
+        Lease lease = find(number);
+        if (lease == null || lease.calledBack || !lease.client.equals(client)) {
+            if (length <= 0 || probation.excludes(client, now)) {
                 return new Granted(NONE, longest / RENEWALS, null);
             }
             lease = open(client, now + length);
-        } else if (length <= 0 || isLate(lease, now)) {
+        } else if (length <= 0 || (lease.hasLapsed ? probation.excludes(client, now) : isLate(lease, now))) {
             return new Granted(number, 0, null);
+        } else if (lease.hasLapsed) {
+            resume(lease, now + length, now);
         } else if (now + length - lease.end > 0) {
             lease.end = now + length;
         }
-        return new Granted(lease.number, (long) (length * DRIFT_FACTOR), surplus(lease, now));
+        // Each grant repeats the missed invalidations, because the previous one may have been lost.
+        return new Granted(
+                lease.number,
+                (long) (length * DRIFT_FACTOR),
+                lease.missed != null ? lease.missed : surplus(lease, now));
+    }
+
+    /** As {@link #renew}, for a client that keeps its entries when the lease expires. */
+    public synchronized Granted renewResumable(String client, long number, long now) {
+        Granted granted = renew(client, number, now);
+        Lease lease = leases.get(granted.lease());
+        if (lease != null) {
+            lease.isResumable = true;
+        }
+        return granted;
+    }
+
+    private @Nullable Lease find(long number) {
+        Lease lease = leases.get(number);
+        return lease != null ? lease : lapsed.get(number);
     }
 
     private Lease open(String client, long end) {
         do {
             lastNumber++;
         } while (lastNumber == NONE);
+        Lease lease = new Lease(lastNumber, client);
+        activate(lease, end);
+        return lease;
+    }
+
+    private void activate(Lease lease, long end) {
         if (leases.isEmpty() || nextEnd - end > 0) {
             nextEnd = end;
         }
-        Lease lease = new Lease(lastNumber, client, end);
+        lease.end = end;
         leases.put(lease.number, lease);
-        return lease;
+    }
+
+    /** Stops waiting for an expired lease, and queues the invalidations that its client may not have received. */
+    private void lapse(Lease lease) {
+        leases.remove(lease.number);
+        lapsed.put(lease.number, lease);
+        lease.hasLapsed = true;
+        for (PendingInvalidation told : lease.told.values()) {
+            release(told.index);
+            told.drop.keys().forEach(key -> collect(lease, key));
+            lease.caches.addAll(told.drop.caches());
+        }
+        lease.told.clear();
+        lease.missed = null;
+    }
+
+    private void collect(Lease lease, Slot key) {
+        lease.keys.add(key);
+        if (lease.hasLapsed) {
+            countQueued(lease, budget.keyBytes(key.key().length()));
+        }
+    }
+
+    private void countQueued(Lease lease, long bytes) {
+        lease.queuedBytes += bytes;
+        indexBytes += bytes;
+        budget.count().accept(bytes);
+    }
+
+    private void resume(Lease lease, long end, long now) {
+        lapsed.remove(lease.number);
+        lease.hasLapsed = false;
+        countQueued(lease, -lease.queuedBytes);
+        activate(lease, end);
+        if (!lease.keys.isEmpty() || !lease.caches.isEmpty()) {
+            lease.missed = takeCollected(lease, Long.MAX_VALUE, now);
+        }
+    }
+
+    /** Turns the collected keys and caches into an invalidation that holds back the log from this index. */
+    private Invalidation takeCollected(Lease lease, long index, long now) {
+        Invalidation drop = new Invalidation(
+                lease.client, lease.number, ++lastNumber, List.copyOf(lease.keys), List.copyOf(lease.caches), false);
+        lease.keys.clear();
+        lease.caches.clear();
+        return addPending(lease, new PendingInvalidation(drop, now, index, List.of()));
+    }
+
+    /** Forgets the oldest lapsed leases, if they are too old or take memory that is needed. Their clients must revalidate. */
+    private void trimLapsed(long now) {
+        while (!lapsed.isEmpty()) {
+            Lease oldest = lapsed.values().iterator().next();
+            if (now - oldest.end <= MAX_LAPSE_NANOS
+                    && indexBytes <= budget.limit().getAsLong() * TRIM_ABOVE) {
+                return;
+            }
+            forget(oldest);
+        }
     }
 
     /** Returns whether an acknowledgement is so overdue that extending the lease would only delay writes. */
     private boolean isLate(Lease lease, long now) {
         return !lease.told.isEmpty() && now - lease.told.values().iterator().next().since > longest / RENEWALS;
-    }
-
-    private boolean isOnProbation(String client, long now) {
-        late.values().removeIf(each -> now - each.heard > PROBATION * PROBATION * longest);
-        Probation known = late.get(client);
-        if (known == null) {
-            return false;
-        }
-        if (now - known.heard > longest) {
-            known.since = now;
-        }
-        known.heard = now;
-        boolean over = now - known.since > PROBATION * longest;
-        if (over) {
-            late.remove(client);
-        }
-        return !over;
     }
 
     private @Nullable Invalidation surplus(Lease lease, long now) {
@@ -318,9 +389,15 @@ public final class SubLeases {
         return new Counts(leases.size(), copies, invalidationsSent, waiting);
     }
 
+    /** Returns how many leases have expired by now. */
+    public synchronized long lapses(long now) {
+        expireLeases(now);
+        return lapses;
+    }
+
     /** Removes a lease that its client has released and no longer serves reads under. */
     public synchronized void releaseLease(long number) {
-        Lease lease = leases.get(number);
+        Lease lease = find(number);
         if (lease != null) {
             forget(lease);
         }
@@ -328,12 +405,15 @@ public final class SubLeases {
 
     private void forget(Lease lease) {
         leases.remove(lease.number);
+        lapsed.remove(lease.number);
+        countQueued(lease, -lease.queuedBytes);
         List.copyOf(lease.copies.values()).forEach(this::forget);
         lease.told.values().forEach(told -> release(told.index));
         lease.told.clear();
     }
 
     private void expireLeases(long now) {
+        trimLapsed(now);
         if (leases.isEmpty() || now - nextEnd <= 0) {
             return;
         }
@@ -341,9 +421,14 @@ public final class SubLeases {
         for (Lease lease : List.copyOf(leases.values())) {
             if (now - lease.end > 0) {
                 if (lease.told.values().stream().anyMatch(told -> told.index != Long.MAX_VALUE)) {
-                    late.put(lease.client, new Probation(now));
+                    probation.start(lease.client, now);
                 }
-                forget(lease);
+                lapses++;
+                if (lease.isResumable && !lease.calledBack) {
+                    lapse(lease);
+                } else {
+                    forget(lease);
+                }
             } else if (next - lease.end > 0) {
                 next = lease.end;
             }
@@ -362,10 +447,10 @@ public final class SubLeases {
      * @param expiresAtMillis the entry's expiry time; {@link Expiry#NEVER} for a miss
      */
     public synchronized boolean tryRegister(long number, Slot key, long applied, long expiresAtMillis, long now) {
-        Lease lease = leases.get(number);
+        Lease lease = find(number);
         if (lease == null
                 || lease.calledBack
-                || now - lease.end > 0
+                || (now - lease.end > 0 && !lease.isResumable)
                 || lease.copies.size() >= 2 * mostCopies
                 || indexBytes >= budget.limit().getAsLong()
                 || writeSketch.writtenAt(key) > applied // the value may already be stale
@@ -387,6 +472,11 @@ public final class SubLeases {
             expiring.add(note);
         }
         return true;
+    }
+
+    /** Returns a number that is not below that of any invalidation so far, and below that of all later ones. */
+    public synchronized long sequence() {
+        return lastNumber;
     }
 
     /** Adds a note to the budget or subtracts it. Its lease must not be among the key's holders at this point. */
@@ -423,7 +513,7 @@ public final class SubLeases {
         expireLeases(now);
         reached(at);
         newestMillis = Math.max(newestMillis, leaderMillis);
-        if (leases.isEmpty()) {
+        if (leases.isEmpty() && lapsed.isEmpty()) {
             writeSketch.writeAll(at);
             return List.of();
         }
@@ -479,7 +569,7 @@ public final class SubLeases {
 
         void drop(Registration note) {
             forget(note);
-            note.lease.keys.add(note.held.slot);
+            collect(note.lease, note.held.slot);
             told.add(note.lease);
         }
 
@@ -501,16 +591,11 @@ public final class SubLeases {
         List<Invalidation> drain(long now) {
             List<Invalidation> drops = new ArrayList<>(told.size());
             for (Lease lease : told) {
-                Invalidation drop = new Invalidation(
-                        lease.client,
-                        lease.number,
-                        ++lastNumber,
-                        List.copyOf(lease.keys),
-                        List.copyOf(lease.caches),
-                        false);
-                lease.keys.clear();
-                lease.caches.clear();
-                drops.add(SubLeases.this.addPending(lease, new PendingInvalidation(drop, now, index, List.of())));
+                if (!lease.hasLapsed) {
+                    drops.add(takeCollected(lease, index, now));
+                } else if (lease.queuedBytes > MAX_QUEUED_BYTES) {
+                    forget(lease);
+                }
             }
             told.clear();
             return drops;
@@ -540,6 +625,7 @@ public final class SubLeases {
 
     private List<Invalidation> revokeAllFrom(long at, long now) {
         touching.told.clear();
+        List.copyOf(lapsed.values()).forEach(this::forget);
         writeSketch.writeAll(at);
         List<Invalidation> drops = new ArrayList<>();
         for (Lease lease : leases.values()) {
@@ -593,6 +679,8 @@ public final class SubLeases {
         release(told.index);
         if (told.drop.everything()) {
             forget(of);
+        } else if (told.drop.equals(of.missed)) {
+            of.missed = null;
         } else if (told.surplus.isEmpty()) {
             told.drop.keys().forEach(key -> writeSketch.recordInvalidation(key, served));
         } else {

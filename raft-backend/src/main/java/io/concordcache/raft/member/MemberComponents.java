@@ -287,7 +287,7 @@ final class MemberComponents {
                                 snapshots,
                                 () -> Files.isDirectory(groupDirectory())),
                         (request, caller) -> handleSettingsRequest(request),
-                        new ReadHandler(replica, consistency, reads, meters, evictor, clients)),
+                        new ReadHandler(replica, consistency, reads, meters, evictor, leases)),
                 admin,
                 new ReplyBuffers(buffers.account(), settings.limits().valueBytes()));
     }

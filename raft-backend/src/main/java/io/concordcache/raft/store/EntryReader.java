@@ -3,6 +3,8 @@ package io.concordcache.raft.store;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,19 @@ public interface EntryReader extends AutoCloseable {
     /** Like {@link CacheStore#get}. */
     @Nullable
     Entry get(Bytes key, ReadLevel level);
+
+    /** Like {@link CacheStore#getAll}, through the near cache. Returns null if none serves this call; the caller then asks the store. */
+    default @Nullable List<@Nullable Entry> getAll(List<Bytes> keys, ReadLevel level) {
+        return null;
+    }
+
+    /**
+     * Makes one attempt at {@link #getAll} without blocking; the future may complete on a store thread. If it fails, or null is returned,
+     * the caller uses a blocking read.
+     */
+    default @Nullable CompletableFuture<List<@Nullable Entry>> getAllAsync(List<Bytes> keys, ReadLevel level) {
+        return null;
+    }
 
     /** Returned by {@link #revision} if no revision is available. */
     long NO_REVISION = -1;

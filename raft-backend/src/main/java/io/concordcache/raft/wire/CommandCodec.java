@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,14 @@ public final class CommandCodec {
     private static final ConditionTag[] CONDITIONS = ConditionTag.values();
     private static final MutationTag[] MUTATIONS = MutationTag.values();
     private static final Command.Returning[] RETURNING = Command.Returning.values();
+
+    private static final Set<CommandTag> STARTS_WITH_SOLE_CACHE = Set.of(
+            CommandTag.WRITE,
+            CommandTag.BATCH,
+            CommandTag.PUT_FROM_LOAD,
+            CommandTag.FENCE_LOADS,
+            CommandTag.BEGIN_UPDATE,
+            CommandTag.END_UPDATE);
 
     private CommandCodec() {}
 
@@ -182,6 +191,18 @@ public final class CommandCodec {
      * @param firstStored the slot in which the first write stores a value; null if it stores none
      */
     public record Head(int writes, @Nullable Slot firstStored) {}
+
+    /** Returns the only cache that the command with this first chunk can change; null if there may be several. Never throws. */
+    public static @Nullable Long soleCache(Bytes firstPart) {
+        ByteReader in = new ByteReader(ByteBuffer.wrap(firstPart.unwrap()));
+        try {
+            return STARTS_WITH_SOLE_CACHE.contains(EnumCodec.read(in, CommandTag.values(), "command"))
+                    ? in.readLong()
+                    : null;
+        } catch (CorruptDataException e) {
+            return null;
+        }
+    }
 
     /** Inspects the first chunk of a command. Never throws: a malformed command is rejected with its last chunk. */
     public static Head head(Bytes firstPart) {

@@ -157,6 +157,79 @@ public sealed interface Request {
     }
 
     /**
+     * A {@link Lease} from a client that keeps its entries when the lease expires, and may resume it later.
+     *
+     * @param localHits the reads that its near caches have served since its last request
+     */
+    record ResumableLease(String client, long lease, long localHits) implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+        }
+    }
+
+    /**
+     * A linearizable, atomic {@link ReadToKeep} that omits the values which the client already has.
+     *
+     * @param versions for each key, the version that the client has; 0 for none, or {@link #JUST_WRITTEN}
+     * @param wanted how many of the first keys the application reads. The others are only revalidated: they do not count as accessed,
+     *     never return a value, and are registered only if they are unchanged
+     */
+    record ConditionalRead(long cacheId, List<Bytes> keys, List<Long> versions, int wanted, long lease)
+            implements Request {
+        /** Stands for the version that an {@link AppendAndRead} is yet to assign. */
+        public static final long JUST_WRITTEN = -1;
+
+        public ConditionalRead {
+            keys = List.copyOf(keys);
+            versions = List.copyOf(versions);
+            if (versions.size() != keys.size() || wanted < 0 || wanted > keys.size()) {
+                throw new IllegalArgumentException(
+                        keys.size() + " keys with " + versions.size() + " versions, " + wanted + " wanted");
+            }
+        }
+
+        /** Returns whether the response has a digest in place of the entry with this index and version. */
+        public boolean omitsValue(int index, long version) {
+            return index >= wanted || versions.get(index) == version;
+        }
+
+        @Override
+        public String name() {
+            return "read";
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            needs.role(Role.READ, cacheId);
+        }
+    }
+
+    /**
+     * An {@link Append} that is followed by reads of the written keys, so that the client can cache its values. The leader responds as
+     * to the append alone if a read would have to wait, or is not allowed.
+     */
+    record AppendAndRead(LogEntry entry, List<ConditionalRead> reads) implements Request {
+        public AppendAndRead {
+            reads = List.copyOf(reads);
+        }
+
+        public Append append() {
+            return new Append(entry, "");
+        }
+
+        @Override
+        public String name() {
+            return append().name();
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            append().needs(needs);
+        }
+    }
+
+    /**
      * Acknowledges a {@link Response.Invalidate}.
      *
      * @param number the number of that invalidation; 0 if the client has released the lease

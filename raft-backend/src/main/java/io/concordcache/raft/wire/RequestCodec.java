@@ -64,7 +64,10 @@ public final class RequestCodec {
         FORWARD,
         SERVER_DEFINITION,
         SHARD,
-        EXPORT
+        EXPORT,
+        RESUMABLE_LEASE,
+        CONDITIONAL_READ,
+        APPEND_AND_READ
     }
 
     private RequestCodec() {}
@@ -119,6 +122,18 @@ public final class RequestCodec {
             EnumCodec.write(out, RequestTag.LEASE);
             out.writeString(lease.client());
             out.writeLong(lease.lease());
+        } else if (request instanceof Request.ResumableLease lease) {
+            EnumCodec.write(out, RequestTag.RESUMABLE_LEASE);
+            out.writeString(lease.client());
+            out.writeLong(lease.lease());
+            out.writeVarLong(lease.localHits());
+        } else if (request instanceof Request.ConditionalRead read) {
+            EnumCodec.write(out, RequestTag.CONDITIONAL_READ);
+            writeConditionalRead(out, read);
+        } else if (request instanceof Request.AppendAndRead both) {
+            EnumCodec.write(out, RequestTag.APPEND_AND_READ);
+            writeList(out, both.reads(), RequestCodec::writeConditionalRead);
+            CommandCodec.writeRequest(out, both.entry());
         } else if (request instanceof Request.Dropped dropped) {
             EnumCodec.write(out, RequestTag.DROPPED);
             out.writeLong(dropped.lease());
@@ -197,6 +212,9 @@ public final class RequestCodec {
         if (request instanceof Request.Append append) {
             return CommandCodec.capacity(append.entry());
         }
+        if (request instanceof Request.AppendAndRead both) {
+            return SMALL + CommandCodec.capacity(both.entry());
+        }
         return request instanceof Request.Forward forward ? CommandCodec.capacity(forward.entry()) : 0;
     }
 
@@ -251,6 +269,12 @@ public final class RequestCodec {
                 yield new Request.ReadToKeep(readRead(in), lease);
             }
             case LEASE -> new Request.Lease(in.readString(), in.readLong());
+            case RESUMABLE_LEASE -> new Request.ResumableLease(in.readString(), in.readLong(), in.readVarLong());
+            case CONDITIONAL_READ -> readConditionalRead(in);
+            case APPEND_AND_READ -> {
+                List<Request.ConditionalRead> reads = readList(in, RequestCodec::readConditionalRead);
+                yield new Request.AppendAndRead(CommandCodec.readRequest(in, 0), reads);
+            }
             case DROPPED -> new Request.Dropped(in.readLong(), in.readLong(), in.readByte() != 0);
             case USED -> readUsed(in);
             case FENCE -> new Request.Fence();
@@ -290,6 +314,27 @@ public final class RequestCodec {
         ReadLevel level = EnumCodec.read(in, ReadLevel.values(), "read level");
         long minIndex = in.readVarLong();
         return new Request.Read(cacheId, readList(in, ByteReader::readBytes), level, minIndex);
+    }
+
+    private static void writeConditionalRead(ByteWriter out, Request.ConditionalRead read) {
+        out.writeLong(read.cacheId());
+        writeList(out, read.keys(), ByteWriter::writeBytes);
+        writeList(out, read.versions(), ByteWriter::writeVarLong);
+        out.writeVarLong(read.wanted());
+        out.writeLong(read.lease());
+    }
+
+    private static Request.ConditionalRead readConditionalRead(ByteReader in) {
+        try {
+            return new Request.ConditionalRead(
+                    in.readLong(),
+                    readList(in, ByteReader::readBytes),
+                    readList(in, ByteReader::readVarLong),
+                    Math.toIntExact(in.readVarLong()),
+                    in.readLong());
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw new CorruptDataException("not a conditional read: " + e.getMessage(), e);
+        }
     }
 
     private static Request.Append readAppend(ByteReader in, boolean wantsTerm) {

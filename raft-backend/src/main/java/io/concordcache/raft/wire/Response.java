@@ -271,6 +271,27 @@ public sealed interface Response {
     }
 
     /**
+     * The response to a {@link Request.ConditionalRead}.
+     *
+     * @param cacheable as in {@link LeasedEntries}
+     * @param sequence invalidations with a higher number may concern these entries
+     * @param wantsHits whether the cache is bounded, so that the client should send {@link Request.Used}
+     */
+    record ConditionalEntries(Entries entries, List<Boolean> cacheable, long sequence, boolean wantsHits)
+            implements Response {
+        public ConditionalEntries {
+            cacheable = List.copyOf(cacheable);
+        }
+    }
+
+    /** The response to a {@link Request.AppendAndRead}, with one result for each read. */
+    record AppendedAndRead(Appended appended, List<ConditionalEntries> reads) implements Response {
+        public AppendedAndRead {
+            reads = List.copyOf(reads);
+        }
+    }
+
+    /**
      * An invalidation that the member pushes to a client, which must remove these near-cache entries and then
      * acknowledge it.
      *

@@ -68,7 +68,9 @@ public final class ResponseCodec {
         STATUS_WITH_MEMORY,
         SERVER_DEFINITION,
         SHARD,
-        EXPORTED
+        EXPORTED,
+        CONDITIONAL_ENTRIES,
+        APPENDED_AND_READ
     }
 
     private ResponseCodec() {}
@@ -78,6 +80,8 @@ public final class ResponseCodec {
         long bytes = SMALL;
         if (response instanceof Response.LeasedEntries kept) {
             return sizeBound(kept.entries()) + kept.cacheable().size() + SMALL;
+        } else if (response instanceof Response.ConditionalEntries found) {
+            return sizeBound(found.entries()) + found.cacheable().size() + SMALL;
         } else if (response instanceof Response.Entries entries) {
             for (Entry entry : entries.entries()) {
                 bytes += sizeBound(entry);
@@ -135,8 +139,7 @@ public final class ResponseCodec {
             out.writeVarLong(position.configurationIndex());
         } else if (response instanceof Response.Appended appended) {
             EnumCodec.write(out, appended.term() == 0 ? ResponseTag.APPENDED : ResponseTag.APPENDED_IN_TERM);
-            EnumCodec.write(out, appended.applied().result());
-            writeList(out, appended.applied().outcomes(), (to, each) -> writeList(to, each, OutcomeCodec::write));
+            writeApplied(out, appended.applied());
             out.writeVarLong(appended.index());
             if (appended.term() != 0) {
                 out.writeVarLong(appended.term());
@@ -148,6 +151,14 @@ public final class ResponseCodec {
             writeTagAndStamp(out, ResponseTag.KEPT, ResponseTag.KEPT_WITH_STAMP, kept.entries());
             writeList(out, kept.cacheable(), (to, each) -> to.writeByte(each ? 1 : 0));
             writeEntries(out, kept.entries());
+        } else if (response instanceof Response.ConditionalEntries found) {
+            EnumCodec.write(out, ResponseTag.CONDITIONAL_ENTRIES);
+            writeConditionalEntries(out, found);
+        } else if (response instanceof Response.AppendedAndRead both) {
+            EnumCodec.write(out, ResponseTag.APPENDED_AND_READ);
+            writeApplied(out, both.appended().applied());
+            out.writeVarLong(both.appended().index());
+            writeList(out, both.reads(), ResponseCodec::writeConditionalEntries);
         } else if (response instanceof Response.LeaseGrant granted) {
             EnumCodec.write(out, ResponseTag.GRANTED);
             out.writeLong(granted.lease());
@@ -263,6 +274,11 @@ public final class ResponseCodec {
             case ENTRIES_WITH_STAMP -> readEntries(in, in.readLong());
             case KEPT -> readLeasedEntries(in, Stamp.ZERO);
             case KEPT_WITH_STAMP -> readLeasedEntries(in, in.readLong());
+            case CONDITIONAL_ENTRIES -> readConditionalEntries(in);
+            case APPENDED_AND_READ ->
+                new Response.AppendedAndRead(
+                        new Response.Appended(readApplied(in), in.readVarLong(), 0),
+                        readList(in, ResponseCodec::readConditionalEntries));
             case GRANTED ->
                 new Response.LeaseGrant(
                         in.readLong(), in.readVarLong(), readOptional(in, ResponseCodec::readInvalidate));
@@ -378,6 +394,27 @@ public final class ResponseCodec {
                 readList(in, from -> new Slot(from.readLong(), from.readBytes())),
                 readList(in, ByteReader::readLong),
                 in.readByte() != 0);
+    }
+
+    private static void writeConditionalEntries(ByteWriter out, Response.ConditionalEntries found) {
+        out.writeLong(found.entries().loadStamp());
+        writeEntries(out, found.entries());
+        writeList(out, found.cacheable(), (to, each) -> to.writeByte(each ? 1 : 0));
+        out.writeLong(found.sequence());
+        out.writeByte(found.wantsHits() ? 1 : 0);
+    }
+
+    private static Response.ConditionalEntries readConditionalEntries(ByteReader in) {
+        return new Response.ConditionalEntries(
+                readEntries(in, in.readLong()),
+                readList(in, from -> from.readByte() != 0),
+                in.readLong(),
+                in.readByte() != 0);
+    }
+
+    private static void writeApplied(ByteWriter out, Applied applied) {
+        EnumCodec.write(out, applied.result());
+        writeList(out, applied.outcomes(), (to, each) -> writeList(to, each, OutcomeCodec::write));
     }
 
     private static Applied readApplied(ByteReader in) {

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.ratis.link.Link;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberChannels;
@@ -59,7 +58,7 @@ class ReadBatcherTest {
         Member member = new Member("m", "127.0.0.1", listener.getLocalPort());
         ServerPool servers = new ServerPool(List.of(member), channels, () -> {});
         Duration timeout = Duration.ofSeconds(50);
-        joined = new ReadBatcher(servers, channels, new RemoteReader(servers, timeout), timeout);
+        joined = new ReadBatcher(servers, channels, new RemoteReader(servers, timeout), timeout, any -> false);
         callers.execute(() -> {
             try {
                 Socket socket = listener.accept();
@@ -97,8 +96,7 @@ class ReadBatcherTest {
     }
 
     private Future<Entry> read(int number) {
-        FutureTask<Entry> task = new FutureTask<>(
-                () -> joined.read(CACHE, key(number), SubLeases.NONE).entry());
+        FutureTask<Entry> task = new FutureTask<>(() -> joined.read(CACHE, key(number)));
         Thread thread = new Thread(task);
         thread.setDaemon(true);
         thread.start();

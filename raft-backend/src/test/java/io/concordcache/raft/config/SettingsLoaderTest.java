@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsLoaderTest extends LoaderFixture {
-    private static final CacheSettings.Near NEAR = new CacheSettings.Near(true, 10_000, Duration.ofSeconds(1));
+    private static final CacheSettings.Near NEAR = new CacheSettings.Near(true, 1_000_000, Duration.ofSeconds(1));
 
     @Test
     void nothingConfiguredGivesTheDefaults() {

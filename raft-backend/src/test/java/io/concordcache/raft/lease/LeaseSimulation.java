@@ -221,7 +221,7 @@ class LeaseSimulation {
         private final Map<String, Long> holders = new TreeMap<>();
         private int incarnation;
         private long pausedUntil;
-        private long cutUntil;
+        long cutUntil;
         private boolean applying;
         /** Whether a snapshot was installed but its state is not loaded yet. */
         private boolean loading;

@@ -107,22 +107,20 @@ class LeasedNearCacheTest {
         assertThat(asked).isBetween(28, 30);
     }
 
-    /**
-     * A member whose clock was suspended may consider the lease valid, but has sent no invalidations for the writes
-     * that it missed.
-     */
     @Test
-    void anExpiredLeaseInvalidatesItsEntries() {
+    void entriesServeAgainOnlyUnderTheSameLease() {
         grant(1, 0);
         load(KEY, "a");
-        LeasedNearCache.LeaseRequest ask = leased.nextLeaseRequest(LEASE - 1);
-        assertThat(ask).isNotNull();
-        leased.granted(ask, 1, LEASE, LEASE + 1);
-        assertThat(read(KEY, LEASE + 1)).isNull();
-        load(KEY, "b");
-        assertThat(read(KEY, LEASE + 1)).isEqualTo("b");
-        assertThat(leased.nextLeaseRequest(10 * LEASE))
-                .isEqualTo(new LeasedNearCache.LeaseRequest(SubLeases.NONE, 10 * LEASE));
+        assertThat(read(KEY, 10 * LEASE)).isNull();
+
+        grant(1, 10 * LEASE);
+        assertThat(read(KEY, 10 * LEASE)).isEqualTo("a");
+        assertThat(copies.nextUnverified(10, 10)).isEmpty();
+
+        grant(2, 20 * LEASE);
+        assertThat(read(KEY, 20 * LEASE)).isNull();
+        assertThat(copies.nextUnverified(10, 10)).containsExactly(KEY);
+        assertThat(copies.nextUnverified(10, 10)).isEmpty();
     }
 
     @Test

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Extends the {@link LeaseSimulation} with {@link SubLeases} on the members, and clients with {@link LeasedNearCache}.
- * Clients pause between any two steps, are partitioned, restart and switch members; their messages are delayed, lost
+ * Clients idle, pause between any two steps, are partitioned, restart and switch members; their messages are delayed, lost
  * and reordered. A quarter of the seeds simulate a single node. Entries expire by a replicated clock driven by leaders
  * with skewed clocks, and some commands write all keys.
  *
@@ -36,6 +36,9 @@ class SubLeaseSimulation extends LeaseSimulation {
     int copyReads;
     int memberReads;
     int drops;
+    int resumptions;
+    int revalidations;
+    int bulkReads;
 
     // Committed state, by the replicated clock
     private int looked;
@@ -129,7 +132,27 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     void granted(Client client, LeasedNearCache.LeaseRequest ask, SubLeases.Granted granted) {
-        client.copies.granted(ask, granted.lease(), granted.nanos(), client.clock());
+        client.copies.granted(ask, granted, client.clock());
+    }
+
+    SubLeases.Granted renew(Server server, String client, long lease) {
+        return server.subLeases.renewResumable(client, lease, server.member.clock());
+    }
+
+    /** Returns whether an unverified entry may serve again, now that the member has reported this version. */
+    boolean isUnchanged(int known, int found) {
+        return known == found;
+    }
+
+    /** Starts the load of a key whose response has already arrived. */
+    LeasedNearCache.@Nullable Load beginAfter(Client client, int key, long lease, long sequence) {
+        return client.cache.beginAfter(KEY[key], lease, sequence);
+    }
+
+    /** Returns the near-cache entries of all keys, or null. */
+    @Nullable
+    List<LeasedNearCache.CachedRead<Integer>> copies(Client client) {
+        return client.cache.getAll(List.of(KEY), client::clock);
     }
 
     void loaded(Client client, int key, LeasedNearCache.Load load, int found) {
@@ -218,13 +241,20 @@ class SubLeaseSimulation extends LeaseSimulation {
 
         // Client reads
 
-        private void grant(Client client, LeasedNearCache.LeaseRequest ask) {
-            SubLeases.Granted granted = subLeases.renew(client.name(), ask.lease(), member.clock());
+        private void grant(Client client, String name, LeasedNearCache.LeaseRequest ask) {
+            SubLeases.Granted granted = renew(this, name, ask.lease());
             hasGranted |= granted.lease() != SubLeases.NONE;
-            client.hears(this, () -> SubLeaseSimulation.this.granted(client, ask, granted));
-            if (granted.surplus() != null) {
-                tell(List.of(granted.surplus()));
-            }
+            client.hears(this, () -> {
+                boolean hadLapsed = !client.copies.isLeasedAt(client.clock());
+                SubLeaseSimulation.this.granted(client, ask, granted);
+                if (hadLapsed && granted.lease() == ask.lease() && client.copies.isLeasedAt(client.clock())) {
+                    resumptions++;
+                }
+                Invalidation surplus = granted.surplus();
+                if (surplus != null) {
+                    client.tells(this, () -> subLeases.acknowledge(surplus.lease(), surplus.number(), true));
+                }
+            });
         }
 
         private boolean mayRead(int key) {
@@ -425,15 +455,16 @@ class SubLeaseSimulation extends LeaseSimulation {
         private int names;
         private long pausedUntil;
         private long cutUntil;
+        private long idleUntil;
 
         Client(int id) {
             this.id = id;
             this.server = servers.get(id % servers.size());
         }
 
-        /** Varies, because a slow client would otherwise get no lease for most of the run. */
+        /** Changes with each new lease, because a slow client would otherwise get none for most of the run. */
         String name() {
-            return "c" + id + "." + names++;
+            return "c" + id + "." + names;
         }
 
         long clock() {
@@ -521,6 +552,10 @@ class SubLeaseSimulation extends LeaseSimulation {
         @Override
         public LeasedNearCache.@Nullable CachedRead<Integer> get(Object key) {
             rest(client);
+            return peek(key);
+        }
+
+        LeasedNearCache.@Nullable CachedRead<Integer> peek(Object key) {
             return super.get(key);
         }
     }
@@ -539,6 +574,11 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     private void read(Client client) {
+        // First, so that other threads of the client read while this one pauses.
+        client.at(Math.max(now, client.idleUntil) + chance.nextInt((int) (4 * MILLI)), () -> read(client));
+        if (chance.nextInt(150) == 0) {
+            client.idleUntil = now + chance.nextInt((int) (2 * longest));
+        }
         int key = chance.nextInt(KEYS);
         PendingRead asked = asked(key);
         long began = client.clock();
@@ -546,7 +586,12 @@ class SubLeaseSimulation extends LeaseSimulation {
             LeasedNearCache.LeaseRequest ask = client.copies.nextLeaseRequest(client.clock());
             if (ask != null) {
                 Server server = client.server;
-                client.tells(server, () -> server.grant(client, ask));
+                client.names += ask.lease() == SubLeases.NONE ? 1 : 0;
+                String name = client.name();
+                client.tells(server, () -> server.grant(client, name, ask));
+            }
+            if (chance.nextInt(4) == 0) {
+                readAll(client);
             }
             LeasedNearCache.CachedRead<Integer> copy = copy(client, key, began);
             Integer value = copy == null ? null : copy.entry();
@@ -555,6 +600,9 @@ class SubLeaseSimulation extends LeaseSimulation {
                 returned(client.name(), asked, value);
             } else {
                 load(client, key, asked);
+                if (!client.cache.nextUnverified(KEYS, Long.MAX_VALUE).isEmpty() || chance.nextInt(8) == 0) {
+                    revalidate(client, 1 - key);
+                }
             }
         };
         if (chance.nextInt(8) == 0) {
@@ -562,7 +610,53 @@ class SubLeaseSimulation extends LeaseSimulation {
         } else {
             look.run();
         }
-        client.at(now + chance.nextInt((int) (4 * MILLI)), () -> read(client));
+    }
+
+    /** Reads all keys from the near cache, and checks that the log had these values at one index. */
+    private void readAll(Client client) {
+        List<PendingRead> asked = List.of(asked(0), asked(1));
+        List<LeasedNearCache.CachedRead<Integer>> copies = copies(client);
+        if (copies == null) {
+            return;
+        }
+        bulkReads++;
+        int newest = Math.max(copies.get(0).entry(), copies.get(1).entry());
+        for (int key = 0; key < KEYS; key++) {
+            int found = copies.get(key).entry();
+            returned(client.name(), asked.get(key), found);
+            for (int index = found + 1; index <= newest; index++) {
+                if (isCommitted(key, index)) {
+                    violation = client.name() + " returned " + found + " together with " + newest + ", at " + now;
+                }
+            }
+        }
+    }
+
+    /** Revalidates an entry without its value: like a read, or like the read that follows a write in one request. */
+    private void revalidate(Client client, int key) {
+        LeasedNearCache.Load load = client.cache.begin(KEY[key]);
+        Server server = client.server;
+        if (load == null) {
+            return;
+        }
+        client.tells(
+                server,
+                () -> server.read(key, load.lease(), (found, mayKeep) -> {
+                    long sequence = server.subLeases.sequence();
+                    client.hears(server, () -> {
+                        LeasedNearCache.CachedRead<Integer> known = client.map.peek(KEY[key]);
+                        if (mayKeep && known != null && isUnchanged(known.entry(), found)) {
+                            revalidations++;
+                            loaded(client, key, load, known.entry());
+                        } else if (mayKeep) {
+                            client.cache.written(KEY[key], found);
+                            LeasedNearCache.Load late = beginAfter(client, key, load.lease(), sequence);
+                            if (late != null) {
+                                client.cache.loaded(late, found);
+                            }
+                        }
+                    });
+                }));
     }
 
     private void load(Client client, int key, PendingRead asked) {
@@ -596,6 +690,11 @@ class SubLeaseSimulation extends LeaseSimulation {
             elect();
         } else if (chance.nextBoolean()) {
             any().install(leader());
+        } else if (!alone && chance.nextBoolean()) { // a member misses entries while its client's lease has lapsed
+            Member member = client.server.member;
+            member.cutUntil = now + 2 * LEASE_MILLIS * MILLI;
+            client.idleUntil = member.cutUntil;
+            at(member.cutUntil, () -> member.install(leader()));
         }
         at(now + chance.nextInt((int) (200 * MILLI)), this::clientFault);
     }

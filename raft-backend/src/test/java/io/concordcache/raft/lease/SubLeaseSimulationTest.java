@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.fuzz.SampleSize;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,17 +26,27 @@ class SubLeaseSimulationTest {
         LongAdder writes = new LongAdder();
         LongAdder drops = new LongAdder();
         LongAdder elections = new LongAdder();
+        LongAdder resumptions = new LongAdder();
+        LongAdder revalidations = new LongAdder();
+        LongAdder bulkReads = new LongAdder();
         long first = Long.getLong("concord.sublease.first", 1);
         String violations = SimulationRunner.violations(first, SEEDS, SubLeaseSimulation::new, simulation -> {
             copies.add(simulation.copyReads);
             members.add(simulation.memberReads);
             writes.add(simulation.acknowledged);
             drops.add(simulation.drops);
+            resumptions.add(simulation.resumptions);
+            revalidations.add(simulation.revalidations);
+            bulkReads.add(simulation.bulkReads);
             elections.add(simulation.elections);
         });
         System.out.println(SEEDS + " seeds: " + copies + " reads of copies, " + members + " at members, " + writes
-                + " writes, " + drops + " drops, " + elections + " leaders");
+                + " writes, " + drops + " drops, " + elections + " leaders, " + resumptions + " resumed leases, "
+                + revalidations + " revalidations, " + bulkReads + " bulk reads");
         assertThat(violations).isEmpty();
+        assertThat(resumptions.sum()).isGreaterThan(2 * SEEDS);
+        assertThat(revalidations.sum()).isGreaterThan(2 * SEEDS);
+        assertThat(bulkReads.sum()).isGreaterThan(10 * SEEDS);
         assertThat(copies.sum()).isGreaterThan(100 * SEEDS);
         assertThat(members.sum()).isGreaterThan(100 * SEEDS);
         assertThat(writes.sum()).isGreaterThan(20 * SEEDS);
@@ -201,7 +213,7 @@ class SubLeaseSimulationTest {
     // The client
 
     @Test
-    void anEntryThatOutlivesTheLeaseIsCaught() {
+    void anEntryServedWithoutALeaseIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
             LeasedNearCache.@Nullable CachedRead<Integer> copy(Client client, int key, long began) {
@@ -216,7 +228,7 @@ class SubLeaseSimulationTest {
             @Override
             void granted(Client client, LeasedNearCache.LeaseRequest ask, SubLeases.Granted granted) {
                 long number = ask.lease() == SubLeases.NONE ? granted.lease() : ask.lease();
-                client.copies.granted(ask, number, granted.nanos(), client.clock());
+                super.granted(client, ask, new SubLeases.Granted(number, granted.nanos(), granted.surplus()));
             }
         });
     }
@@ -227,7 +239,8 @@ class SubLeaseSimulationTest {
             @Override
             void granted(Client client, LeasedNearCache.LeaseRequest ask, SubLeases.Granted granted) {
                 long late = client.clock() - ask.since();
-                client.copies.granted(ask, granted.lease(), granted.nanos() + late, client.clock());
+                long nanos = granted.nanos() == 0 ? 0 : granted.nanos() + late;
+                super.granted(client, ask, new SubLeases.Granted(granted.lease(), nanos, granted.surplus()));
             }
         });
     }
@@ -252,6 +265,129 @@ class SubLeaseSimulationTest {
             void drop(Client client, Invalidation drop, Consumer<Boolean> answer) {
                 answer.accept(true);
                 client.at(now + pause(), () -> client.copies.drop(drop));
+            }
+        });
+    }
+
+    // Entries that outlive a lease
+
+    @Test
+    void resumingWithoutTheMissedInvalidationsIsCaught() {
+        assertCaught(seed -> new SubLeaseSimulation(seed) {
+            @Override
+            SubLeases.Granted renew(Server server, String client, long lease) {
+                SubLeases.Granted granted = super.renew(server, client, lease);
+                Invalidation missed = granted.surplus();
+                return missed == null ? granted : new SubLeases.Granted(granted.lease(), granted.nanos(), null);
+            }
+        });
+    }
+
+    @Test
+    void resumingBeforeTheMissedInvalidationsIsCaught() {
+        assertCaught(seed -> new SubLeaseSimulation(seed) {
+            @Override
+            void granted(Client client, LeasedNearCache.LeaseRequest ask, SubLeases.Granted granted) {
+                client.copies.granted(ask, granted.lease(), granted.nanos(), client.clock());
+                rest(client);
+                super.granted(client, ask, granted);
+            }
+        });
+    }
+
+    @Test
+    void missedInvalidationsThatAreSentOnlyOnceAreCaught() {
+        assertCaught(seed -> new SubLeaseSimulation(seed) {
+            private final Set<Invalidation> sent = new HashSet<>();
+
+            @Override
+            SubLeases.Granted renew(Server server, String client, long lease) {
+                SubLeases.Granted granted = super.renew(server, client, lease);
+                Invalidation missed = granted.surplus();
+                return sent.add(missed) ? granted : new SubLeases.Granted(granted.lease(), granted.nanos(), null);
+            }
+        });
+    }
+
+    @Test
+    void aRefusalThatExtendsTheLeaseIsCaught() {
+        assertCaught(seed -> new SubLeaseSimulation(seed) {
+            @Override
+            void granted(Client client, LeasedNearCache.LeaseRequest ask, SubLeases.Granted granted) {
+                super.granted(
+                        client,
+                        ask,
+                        new SubLeases.Granted(granted.lease(), Math.max(1, granted.nanos()), granted.surplus()));
+            }
+        });
+    }
+
+    @Test
+    void aMemberThatInspectsNothingWhileAllLeasesHaveLapsedIsCaught() {
+        assertCaught(seed -> new SubLeaseSimulation(seed) {
+            @Override
+            List<Invalidation> appending(SubLeases subLeases, int index, Entry entry, long at) {
+                return subLeases.lapses(at) > 0 && subLeases.allLeasesEnded(at)
+                        ? List.of()
+                        : super.appending(subLeases, index, entry, at);
+            }
+        });
+    }
+
+    @Test
+    void aLapsedLeaseThatSurvivesASnapshotIsCaught() {
+        assertCaught(seed -> new SubLeaseSimulation(seed) {
+            @Override
+            List<Invalidation> replacing(SubLeases subLeases, int last, long at) {
+                return subLeases.lapses(at) > 0 && subLeases.allLeasesEnded(at)
+                        ? List.of()
+                        : super.replacing(subLeases, last, at);
+            }
+        });
+    }
+
+    @Test
+    void revalidatingAChangedEntryIsCaught() {
+        assertCaught(seed -> new SubLeaseSimulation(seed) {
+            @Override
+            boolean isUnchanged(int known, int found) {
+                return true;
+            }
+        });
+    }
+
+    @Test
+    void anOwnWriteThatIgnoresALaterInvalidationIsCaught() {
+        assertCaught(seed -> new SubLeaseSimulation(seed) {
+            @Override
+            LeasedNearCache.@Nullable Load beginAfter(Client client, int key, long lease, long sequence) {
+                return super.beginAfter(client, key, lease, sequence + Integer.MAX_VALUE);
+            }
+        });
+    }
+
+    @Test
+    void aBulkReadOfOneKeyAfterAnotherIsCaught() {
+        assertCaught(seed -> new SubLeaseSimulation(seed) {
+            @Override
+            @Nullable
+            List<LeasedNearCache.CachedRead<Integer>> copies(Client client) {
+                long began = client.clock();
+                var first = copy(client, 0, began);
+                var second = copy(client, 1, client.clock());
+                return first == null || second == null ? null : List.of(first, second);
+            }
+        });
+    }
+
+    @Test
+    void aBulkReadThatChecksTheLeaseOnlyAtItsStartIsCaught() {
+        assertCaught(seed -> new SubLeaseSimulation(seed) {
+            @Override
+            @Nullable
+            List<LeasedNearCache.CachedRead<Integer>> copies(Client client) {
+                long began = client.clock();
+                return client.cache.getAll(List.of(KEY), () -> began);
             }
         });
     }

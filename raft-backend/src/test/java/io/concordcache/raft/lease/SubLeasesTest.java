@@ -11,6 +11,7 @@ import io.concordcache.raft.core.HeapLayout;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Slot;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -240,5 +241,65 @@ class SubLeasesTest {
                 .isEqualTo(new SubLeases.Granted(granted.lease(), 0, null));
         assertThat(bound.renew("one", granted.lease(), 1_001).lease()).isEqualTo(SubLeases.NONE);
         assertThat(bound.allLeasesEnded(1_001)).isTrue();
+    }
+
+    @Test
+    void aLeaseIsResumedAfterTenMinutesInWhichNoWriteWaited() {
+        long lease = leases.renewResumable("one", SubLeases.NONE, 0).lease();
+        keeps(lease, 1, 0);
+        keeps(lease, 2, 0);
+        long later = Duration.ofMinutes(10).toNanos();
+        assertThat(append(1, later)).isEmpty();
+        assertThat(leases.confirmed(later)).isEqualTo(Long.MAX_VALUE);
+
+        assertThat(leases.renewResumable("other", lease, later).lease()).isNotEqualTo(lease);
+        SubLeases.Granted resumed = leases.renewResumable("one", lease, later);
+        assertThat(resumed.lease()).isEqualTo(lease);
+        assertThat(resumed.surplus().keys()).containsExactly(new Slot(CACHE, key(1)));
+        assertThat(leases.confirmed(later)).isEqualTo(Long.MAX_VALUE);
+
+        leases.acknowledge(lease, resumed.surplus().number(), true);
+        assertThat(leases.renewResumable("one", lease, later).surplus()).isNull();
+        assertThat(append(2, later)).hasSize(1);
+    }
+
+    /** The client sends nothing during its probation, as one with few reads. */
+    @Test
+    void anUnacknowledgedInvalidationIsRepeatedWhenTheLeaseResumes() {
+        long lease = leases.renewResumable("one", SubLeases.NONE, 0).lease();
+        keeps(lease, 1, 0);
+        assertThat(append(1, 0)).hasSize(1);
+
+        assertThat(leases.renewResumable("one", lease, LEASE + 1).nanos()).isZero();
+        assertThat(leases.renewResumable("one", lease, 12 * LEASE).surplus().keys())
+                .containsExactly(new Slot(CACHE, key(1)));
+    }
+
+    @Test
+    void lapsedLeasesGiveUpTheirMemoryFirst() {
+        AtomicLong counted = new AtomicLong();
+        SubLeases bounded = new SubLeases(
+                now -> Long.MAX_VALUE,
+                0,
+                LEASE,
+                100_000,
+                0,
+                new IndexBudget(HeapLayout.COMPRESSED, () -> 100_000, counted::addAndGet));
+        long idle = bounded.renewResumable("idle", SubLeases.NONE, 0).lease();
+        for (int key = 0; key < 200; key++) {
+            assertThat(bounded.tryRegister(idle, new Slot(CACHE, key(key)), 0, Expiry.NEVER, 0))
+                    .isTrue();
+        }
+        long later = 2 * LEASE;
+        bounded.appending(1, 0, write(0), later);
+        long busy = bounded.renewResumable("busy", SubLeases.NONE, later).lease();
+        for (int key = 200; key < 400; key++) {
+            bounded.tryRegister(busy, new Slot(CACHE, key(key)), 1, Expiry.NEVER, later);
+        }
+
+        assertThat(bounded.renewResumable("busy", busy, later).surplus()).isNull();
+        assertThat(bounded.renewResumable("idle", idle, later).lease()).isNotEqualTo(idle);
+        bounded.releaseLease(busy);
+        assertThat(counted).hasValue(0);
     }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.commit.LeaderClock;
+import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.ratis.link.RaftPeers;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
@@ -114,7 +115,7 @@ class RatisMemberTest {
                 new LeaderClock(System::currentTimeMillis, System::nanoTime),
                 new RatisStateMachine.LogObserver() {
                     @Override
-                    public void appending(long index, LogEntry entry) {
+                    public void appending(long index, LogEntry entry, CacheState state) {
                         beforeAppend.run();
                     }
                 },

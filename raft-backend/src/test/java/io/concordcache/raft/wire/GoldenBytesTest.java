@@ -146,7 +146,8 @@ class GoldenBytesTest {
     }
 
     private static List<byte[]> messagesOfAllReleases(String kind) throws IOException {
-        return Stream.concat(messages(kind).stream(), messages(kind, "messages-0.3.0.txt").stream())
+        return Stream.of(messages(kind), messages(kind, "messages-0.3.0.txt"), messages(kind, "messages-0.4.0.txt"))
+                .flatMap(List::stream)
                 .toList();
     }
 

@@ -37,15 +37,26 @@ public final class ReplicaReader {
         return new MemberReader(consistency, replica, cacheId, singleNode, evictor);
     }
 
+    /** The entries of an atomic read, which include all changes up to this log index. */
+    public record Found(List<@Nullable Entry> entries, long index) {}
+
     public List<@Nullable Entry> getAll(long cacheId, List<Bytes> keys, ReadLevel level) {
-        return Partition.isPartitionId(cacheId)
-                ? consistency.readOwned(cacheId, keys, () -> lookUpAll(cacheId, keys, level))
-                : lookUpAll(cacheId, keys, level);
+        return getAll(cacheId, keys, level, keys.size()).entries();
     }
 
-    private List<@Nullable Entry> lookUpAll(long cacheId, List<Bytes> keys, ReadLevel level) {
+    /** @param accessed how many of the first keys count as accessed for eviction */
+    public Found getAll(long cacheId, List<Bytes> keys, ReadLevel level, int accessed) {
+        Found found = Partition.isPartitionId(cacheId)
+                ? consistency.readOwned(cacheId, keys, () -> lookUpAll(cacheId, keys, level))
+                : lookUpAll(cacheId, keys, level);
+        recordAccess(cacheId, keys, found.entries().subList(0, accessed));
+        return found;
+    }
+
+    private Found lookUpAll(long cacheId, List<Bytes> keys, ReadLevel level) {
         RatisStateMachine from =
                 consistency.awaitReadable(level, leases -> leases.mayReadAll(cacheId, keys, System.nanoTime()));
+        long index = from.applied().get();
         List<@Nullable Entry> entries = readAll(from, cacheId, keys, level);
         if (level == ReadLevel.LINEARIZABLE && !from.leases().areSettled(cacheId, keys, entries)) {
             entries = consistency.readSettled(
@@ -54,19 +65,17 @@ public final class ReplicaReader {
                     found -> from.leases().areSettled(cacheId, keys, found));
         }
         consistency.checkExists(cacheId);
-        recordAccess(cacheId, keys, entries);
-        return entries;
+        return new Found(entries, index);
     }
 
     /** As {@link #getAll} at level {@link ReadLevel#LINEARIZABLE}, but returns null if that would block. */
-    public @Nullable List<@Nullable Entry> tryGetAll(long cacheId, List<Bytes> keys) {
+    public @Nullable Found tryGetAll(long cacheId, List<Bytes> keys, int accessed) {
         return Partition.isPartitionId(cacheId)
-                ? consistency.<@Nullable List<@Nullable Entry>>readOwned(
-                        cacheId, keys, () -> tryLookUpAll(cacheId, keys))
-                : tryLookUpAll(cacheId, keys);
+                ? consistency.<@Nullable Found>readOwned(cacheId, keys, () -> tryLookUpAll(cacheId, keys, accessed))
+                : tryLookUpAll(cacheId, keys, accessed);
     }
 
-    private @Nullable List<@Nullable Entry> tryLookUpAll(long cacheId, List<Bytes> keys) {
+    private @Nullable Found tryLookUpAll(long cacheId, List<Bytes> keys, int accessed) {
         RatisStateMachine from = replica.stateMachine();
         if (replica.unreadable() != null
                 || !(from.leases().mayReadAll(cacheId, keys, System.nanoTime()) || replica.isSoleMemberAndLeader())
@@ -74,6 +83,7 @@ public final class ReplicaReader {
                 || from.state().shards().isPartitioned(cacheId)) {
             return null;
         }
+        long index = from.applied().get();
         CacheState state = from.state();
         List<@Nullable Entry> entries = from.getAll(cacheId, keys);
         boolean isLate =
@@ -81,8 +91,8 @@ public final class ReplicaReader {
         if (isLate || state.isReleased() || !from.leases().areSettled(cacheId, keys, entries)) {
             return null;
         }
-        recordAccess(cacheId, keys, entries);
-        return entries;
+        recordAccess(cacheId, keys, entries.subList(0, accessed));
+        return new Found(entries, index);
     }
 
     private void recordAccess(long cacheId, List<Bytes> keys, List<@Nullable Entry> entries) {

@@ -15,6 +15,7 @@ import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.wire.Envelope;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +93,12 @@ public final class MemberService implements RpcService.Handler {
         if (request instanceof Request.Append append) {
             return appends.append(append, caller);
         }
+        if (request instanceof Request.AppendAndRead both) {
+            return appends.append(both.append(), caller)
+                    .thenApply(response -> response instanceof Response.Appended appended
+                            ? withReads(appended, both.reads(), caller)
+                            : response);
+        }
         if (request instanceof Request.Forward forward) {
             return appends.forward(forward, caller);
         }
@@ -119,6 +126,18 @@ public final class MemberService implements RpcService.Handler {
         } catch (StoreException e) {
             return null; // the blocking path reports the failure
         }
+    }
+
+    private Response withReads(Response.Appended appended, List<Request.ConditionalRead> reads, Caller caller) {
+        List<Response.ConditionalEntries> results = new ArrayList<>();
+        for (Request.ConditionalRead read : reads) {
+            // Values would need room in the reply buffers, for which a write's response cannot wait.
+            if (read.wanted() > 0 || !(answerAtOnce(read, caller) instanceof Response.ConditionalEntries found)) {
+                return appended;
+            }
+            results.add(found);
+        }
+        return new Response.AppendedAndRead(appended, results);
     }
 
     private Response dispatch(Request request, Caller caller) {

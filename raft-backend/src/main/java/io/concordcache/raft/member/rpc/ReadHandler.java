@@ -1,15 +1,18 @@
 package io.concordcache.raft.member.rpc;
 
 import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.CacheReader;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.lease.EntryDigest;
 import io.concordcache.raft.member.memory.Evictor;
 import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.read.ReplicaReader;
 import io.concordcache.raft.member.replica.MemberMeters;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.lease.ClientLeaseManager;
+import io.concordcache.raft.ratis.lease.ReadLeaseManager;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.wire.Request;
@@ -28,6 +31,7 @@ public final class ReadHandler implements MemberService.RequestHandler {
     private final ReplicaReader reads;
     private final MemberMeters meters;
     private final Evictor evictor;
+    private final ReadLeaseManager leases;
     private final ClientLeaseManager clients;
 
     public ReadHandler(
@@ -36,8 +40,9 @@ public final class ReadHandler implements MemberService.RequestHandler {
             ReplicaReader reads,
             MemberMeters meters,
             Evictor evictor,
-            ClientLeaseManager clients) {
-        this.clients = clients;
+            ReadLeaseManager leases) {
+        this.leases = leases;
+        this.clients = leases.clients();
         this.replica = replica;
         this.consistency = consistency;
         this.reads = reads;
@@ -51,6 +56,11 @@ public final class ReadHandler implements MemberService.RequestHandler {
             return read(read);
         } else if (request instanceof Request.ReadToKeep kept) {
             return read(kept);
+        } else if (request instanceof Request.ConditionalRead read) {
+            return respond(read, reads.getAll(read.cacheId(), read.keys(), ReadLevel.LINEARIZABLE, read.wanted()));
+        } else if (request instanceof Request.ResumableLease lease) {
+            leases.awaitLease();
+            return clients.grant(lease, caller);
         } else if (request instanceof Request.Lease lease) {
             return clients.grant(lease.client(), lease.lease(), caller);
         } else if (request instanceof Request.Dropped dropped) {
@@ -75,6 +85,12 @@ public final class ReadHandler implements MemberService.RequestHandler {
 
     @Override
     public @Nullable Response tryHandleInline(Request request) {
+        if (request instanceof Request.ConditionalRead read) {
+            ReplicaReader.Found found = read.keys().size() > MAX_INLINE_KEYS
+                    ? null
+                    : reads.tryGetAll(read.cacheId(), read.keys(), read.wanted());
+            return found == null ? null : respond(read, found);
+        }
         Request.Read read = request instanceof Request.ReadToKeep kept
                 ? kept.read()
                 : request instanceof Request.Read plain ? plain : null;
@@ -84,12 +100,12 @@ public final class ReadHandler implements MemberService.RequestHandler {
                 || read.minIndex() > 0) {
             return null;
         }
-        long index = replica.stateMachine().applied().get();
-        List<@Nullable Entry> all = reads.tryGetAll(read.cacheId(), read.keys());
+        ReplicaReader.Found all =
+                reads.tryGetAll(read.cacheId(), read.keys(), read.keys().size());
         if (all == null) {
             return null;
         }
-        Response.Entries entries = entriesResponse(read, all, index);
+        Response.Entries entries = entriesResponse(read, all.entries(), all.index());
         return request instanceof Request.ReadToKeep kept ? registerNearCacheEntries(kept, entries) : entries;
     }
 
@@ -126,9 +142,44 @@ public final class ReadHandler implements MemberService.RequestHandler {
     }
 
     private Response.Entries entriesResponse(Request.Read read, List<@Nullable Entry> entries, long index) {
-        meters.served(read.cacheId(), entries);
+        countServed(read.cacheId(), entries);
+        return entriesResponse(entries, index);
+    }
+
+    private Response.Entries entriesResponse(List<@Nullable Entry> entries, long index) {
         return new Response.Entries(
                 entries, index, replica.newestIndex(), consistency.nowMillis(), replica.loadStamp());
+    }
+
+    private void countServed(long cacheId, List<@Nullable Entry> entries) {
+        meters.served(cacheId, entries);
+        clients.countRemoteReads(entries.size());
+    }
+
+    private Response.ConditionalEntries respond(Request.ConditionalRead read, ReplicaReader.Found found) {
+        long sequence = clients.sequence();
+        List<@Nullable Entry> entries = new ArrayList<>(read.keys().size());
+        List<Boolean> cacheable = new ArrayList<>(read.keys().size());
+        for (int i = 0; i < read.keys().size(); i++) {
+            Entry entry = found.entries().get(i);
+            long version = entry == null ? 0 : entry.version();
+            long known = read.versions().get(i);
+            boolean clientHasValue = i < read.wanted()
+                    || known == version
+                    || (known == Request.ConditionalRead.JUST_WRITTEN && entry != null);
+            cacheable.add(clientHasValue
+                    && clients.registerRead(
+                            read.lease(),
+                            read.cacheId(),
+                            read.keys().get(i),
+                            found.index(),
+                            entry == null ? Expiry.NEVER : entry.expiresAtMillis()));
+            entries.add(entry != null && read.omitsValue(i, version) ? EntryDigest.of(entry) : entry);
+        }
+        countServed(read.cacheId(), found.entries().subList(0, read.wanted()));
+        CacheReader cache = replica.state().reader(read.cacheId());
+        return new Response.ConditionalEntries(
+                entriesResponse(entries, found.index()), cacheable, sequence, cache == null || cache.isBounded());
     }
 
     private static List<@Nullable Entry> single(@Nullable Entry entry) {

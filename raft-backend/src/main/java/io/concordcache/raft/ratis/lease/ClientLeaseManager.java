@@ -2,6 +2,8 @@ package io.concordcache.raft.ratis.lease;
 
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheState;
+import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.lease.IndexBudget;
@@ -13,6 +15,8 @@ import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.JvmHeap;
+import io.concordcache.raft.wire.CommandCodec;
+import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +37,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,7 +53,7 @@ public final class ClientLeaseManager implements RatisStateMachine.LogObserver {
     /** A marker file. It exists while clients may hold leases that this member would not know of after a restart. */
     private static final String FILE = "client-leases";
 
-    private static final int MAX_NEAR_ENTRIES = 100_000;
+    private static final int MAX_NEAR_ENTRIES = 1_000_000;
     /** After this many unacknowledged invalidations to a client, further ones are sent off the writing thread. */
     private static final int MAX_UNACKNOWLEDGED = 64;
     /** How long a client waits before it retries a refused lease request. */
@@ -76,6 +82,8 @@ public final class ClientLeaseManager implements RatisStateMachine.LogObserver {
     private final @Nullable Path file;
     private final Map<String, Client> clients = new ConcurrentHashMap<>();
     private final List<Waiter> waiters = new ArrayList<>();
+    private final LongAdder localHits = new LongAdder();
+    private final LongAdder remoteReads = new LongAdder();
     private final AtomicBoolean waking = new AtomicBoolean();
     private final ExecutorService sender = Executors.newCachedThreadPool(StoreThreads.daemon("concord-drops"));
     /** Null until the log is open. */
@@ -111,7 +119,11 @@ public final class ClientLeaseManager implements RatisStateMachine.LogObserver {
     /** Called with the log's last index, before this member reports it to anyone. */
     @Override
     public synchronized void opened(long lastIndex) {
-        if (longest.isZero() || leases != null) {
+        SubLeases earlier = leases;
+        if (earlier != null) { // the Raft server has restarted, possibly from a snapshot of another member
+            sendInvalidations(earlier.replacing(lastIndex, System.nanoTime()));
+        }
+        if (longest.isZero() || earlier != null) {
             return;
         }
         SubLeases granting = new SubLeases(
@@ -124,8 +136,21 @@ public final class ClientLeaseManager implements RatisStateMachine.LogObserver {
 
     // Clients
 
-    /** Handles a client's request for a new lease or a renewal. */
+    /** Handles a client's request to get, renew or resume a lease. */
+    public Response.LeaseGrant grant(Request.ResumableLease request, Caller caller) {
+        localHits.add(Math.max(0, request.localHits()));
+        return grant(
+                request.client(),
+                caller,
+                granting -> granting.renewResumable(request.client(), request.lease(), System.nanoTime()));
+    }
+
+    /** Handles the request of a client that cannot resume a lease. */
     public Response.LeaseGrant grant(String client, long lease, Caller caller) {
+        return grant(client, caller, granting -> granting.renew(client, lease, System.nanoTime()));
+    }
+
+    private Response.LeaseGrant grant(String client, Caller caller, Function<SubLeases, SubLeases.Granted> renewal) {
         SubLeases granting = leases;
         if (granting == null || ended || !ensureMarker()) {
             return new Response.LeaseGrant(SubLeases.NONE, REFUSAL_BACKOFF.toNanos(), null);
@@ -135,7 +160,7 @@ public final class ClientLeaseManager implements RatisStateMachine.LogObserver {
         known.caller = caller;
         known.asked = now;
         clients.values().removeIf(each -> now - each.asked > MAX_IDLE_PERIODS * longest.toNanos());
-        SubLeases.Granted granted = granting.renew(client, lease, now);
+        SubLeases.Granted granted = renewal.apply(granting);
         Invalidation surplus = granted.surplus();
         return new Response.LeaseGrant(granted.lease(), granted.nanos(), surplus == null ? null : response(surplus));
     }
@@ -220,6 +245,29 @@ public final class ClientLeaseManager implements RatisStateMachine.LogObserver {
         return new Response.Invalidate(drop.lease(), drop.number(), drop.keys(), drop.caches(), drop.everything());
     }
 
+    /** See {@link SubLeases#sequence}. */
+    public long sequence() {
+        SubLeases granting = leases;
+        return granting == null ? 0 : granting.sequence();
+    }
+
+    /**
+     * Totals of this member's clients since it started.
+     *
+     * @param localHits keys that their near caches served, as of their last lease requests
+     * @param remoteReads keys that they read from this member
+     */
+    public record Usage(long localHits, long remoteReads, long lapsedLeases) {}
+
+    public Usage usage() {
+        SubLeases granting = leases;
+        return new Usage(localHits.sum(), remoteReads.sum(), granting == null ? 0 : granting.lapses(System.nanoTime()));
+    }
+
+    public void countRemoteReads(int keys) {
+        remoteReads.add(keys);
+    }
+
     public SubLeases.Counts counts() {
         SubLeases granting = leases;
         return granting == null ? new SubLeases.Counts(0, 0, 0, 0) : granting.counts();
@@ -228,11 +276,27 @@ public final class ClientLeaseManager implements RatisStateMachine.LogObserver {
     // Log events
 
     @Override
-    public void appending(long index, LogEntry entry) {
+    public void appending(long index, LogEntry entry, CacheState state) {
         SubLeases granting = leases;
         if (granting != null) {
-            sendInvalidations(granting.appending(index, entry.leaderMillis(), entry.commands(), System.nanoTime()));
+            sendInvalidations(granting.appending(
+                    index, entry.leaderMillis(), withChunksResolved(entry.commands(), state), System.nanoTime()));
         }
+    }
+
+    /** Treats the last chunk of a command as a clear of its cache, where that is known, so that it revokes no lease. */
+    private static List<Command> withChunksResolved(List<Command> commands, CacheState state) {
+        List<Command> resolved = commands;
+        for (int i = 0; i < commands.size(); i++) {
+            Bytes first =
+                    commands.get(i) instanceof Command.Part part && part.isLast() ? state.firstChunkOf(part) : null;
+            Long cacheId = first == null ? null : CommandCodec.soleCache(first);
+            if (cacheId != null) {
+                resolved = new ArrayList<>(resolved);
+                resolved.set(i, new Command.Clear(cacheId));
+            }
+        }
+        return resolved;
     }
 
     /**
@@ -318,8 +382,8 @@ public final class ClientLeaseManager implements RatisStateMachine.LogObserver {
         revokeAll();
     }
 
-    /** Revokes all client leases, because this member can no longer rely on its own. Does not block. */
-    void revokeAll() {
+    /** Revokes all client leases, so that clients must revalidate their entries. Does not block. */
+    public void revokeAll() {
         SubLeases granting = leases;
         if (granting != null) {
             sendInvalidations(granting.revokeAll(System.nanoTime()));

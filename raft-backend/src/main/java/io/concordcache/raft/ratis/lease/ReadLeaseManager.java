@@ -2,6 +2,7 @@ package io.concordcache.raft.ratis.lease;
 
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.lease.LeaseRenewalPolicy;
 import io.concordcache.raft.lease.ReadLeases;
 import io.concordcache.raft.log.Log;
@@ -12,6 +13,7 @@ import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.ratis.transport.HookedRpcType;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -58,6 +60,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
     private final AtomicBoolean called = new AtomicBoolean();
     private final AtomicBoolean waking = new AtomicBoolean();
     private final LeaseRenewalPolicy renewals;
+    private volatile CompletableFuture<List<Outcome>> lastRequest = CompletableFuture.completedFuture(List.of());
     private volatile boolean ended;
 
     // Confined to the scheduler thread
@@ -94,6 +97,10 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         this.renewals = new LeaseRenewalPolicy(lease.toNanos(), System.nanoTime());
     }
 
+    public ClientLeaseManager clients() {
+        return clients;
+    }
+
     public CommitNotifier notifier() {
         return notifier;
     }
@@ -119,6 +126,25 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
     public void renew() {
         if (!lease.isZero()) {
             onTimer(() -> renewIfDue(true));
+        }
+    }
+
+    /**
+     * Gets a lease that is long enough to delegate, if this member has been idle. Blocks for half a lease at most, and only while a request
+     * is in flight.
+     */
+    public void awaitLease() {
+        if (machine.get().leases().remainingNanos(System.nanoTime()) >= renewals.period() || !isInSmallGroup()) {
+            return;
+        }
+        try {
+            var unused = CompletableFuture.runAsync(() -> renewIfDue(false), scheduler)
+                    .thenCompose(requested -> lastRequest)
+                    .get(lease.toNanos() / 2, TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
+            LOG.debug("no read lease for a client", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -180,7 +206,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         long nonce = nonces.incrementAndGet();
         renewals.recordRequest(leases.applied(), began);
         leases.asked(nonce, began);
-        var unused = commit.submit(new Command.RenewLease(self, nonce, lease.toMillis()), COMMAND_BYTES)
+        lastRequest = commit.submit(new Command.RenewLease(self, nonce, lease.toMillis()), COMMAND_BYTES)
                 .whenComplete((outcomes, failure) -> {
                     asking.set(false);
                     long now = System.nanoTime();

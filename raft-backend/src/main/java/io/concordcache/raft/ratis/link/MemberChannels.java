@@ -142,6 +142,8 @@ public final class MemberChannels implements AutoCloseable {
                 || request instanceof Request.Fence
                 || request instanceof Request.Used
                 || request instanceof Request.Lease
+                || request instanceof Request.ResumableLease
+                || (request instanceof Request.ConditionalRead read && read.wanted() == 0)
                 || request instanceof Request.Dropped);
     }
 

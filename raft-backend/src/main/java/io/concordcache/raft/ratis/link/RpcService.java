@@ -276,6 +276,7 @@ public final class RpcService {
         public boolean isQuick() {
             return request == null
                     || request instanceof Request.Append
+                    || request instanceof Request.AppendAndRead
                     || request instanceof Request.Position
                     || request instanceof Request.Dropped;
         }
@@ -285,7 +286,9 @@ public final class RpcService {
          * path.
          */
         public @Nullable ByteBuffer answerAtOnce() {
-            boolean isRead = request instanceof Request.Read || request instanceof Request.ReadToKeep;
+            boolean isRead = request instanceof Request.Read
+                    || request instanceof Request.ReadToKeep
+                    || request instanceof Request.ConditionalRead;
             Response response =
                     request != null && isRead && trace == null ? handler.answerAtOnce(request, caller) : null;
             if (response == null) {
@@ -362,7 +365,9 @@ public final class RpcService {
 
     private static void end(
             Tracing.Step span, @Nullable Request asked, @Nullable Response answer, @Nullable Throwable failure) {
-        if (asked instanceof Request.Append append && answer instanceof Response.Appended appended) {
+        Request request = asked instanceof Request.AppendAndRead both ? both.append() : asked;
+        Response response = answer instanceof Response.AppendedAndRead both ? both.appended() : answer;
+        if (request instanceof Request.Append append && response instanceof Response.Appended appended) {
             span.appended(append.entry().commands().size(), appended.index());
         }
         span.end(answer == null ? failure : ResponseMapper.toException(answer));

@@ -108,7 +108,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         default void opened(long lastIndex) {}
 
         /** Called before this entry is appended. Must not block. */
-        default void appending(long index, LogEntry entry) {}
+        default void appending(long index, LogEntry entry, CacheState state) {}
 
         /** Called when this member's state, and so anything read from it, turns out to be wrong. Must not block. */
         default void diverged() {}
@@ -473,7 +473,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     }
 
     private void beforeAppend(long index, LogEntry entry) {
-        watch.appending(index, entry);
+        watch.appending(index, entry, state());
         ServerComponents now = components;
         for (Command command : entry.commands()) {
             if (now != null && state().shards().needsFsync(command)) {

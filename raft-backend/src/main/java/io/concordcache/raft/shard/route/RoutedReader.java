@@ -89,12 +89,22 @@ final class RoutedReader implements EntryReader {
 
     @Override
     public @Nullable Entry get(Bytes key, ReadLevel level) {
-        return reads.get(key, shard -> {
-            SlotRouter.OwnerTable owners = router.owners();
-            int index = owners.indexOf(key);
-            // The hints may have changed since they named this shard, which then refuses the read.
-            EntryReader reader = shard.equals(owners.shardAt(index)) ? readerAt(owners, index) : null;
-            return (reader != null ? reader : shard.store().reader(router.partitionId(), null)).get(key, level);
+        return reads.get(key, shard -> readerOf(shard, key).get(key, level));
+    }
+
+    private EntryReader readerOf(ShardConnection shard, Bytes key) {
+        SlotRouter.OwnerTable owners = router.owners();
+        int index = owners.indexOf(key);
+        // The hints may have changed since they named this shard, which then refuses the read.
+        EntryReader reader = shard.equals(owners.shardAt(index)) ? readerAt(owners, index) : null;
+        return reader != null ? reader : shard.store().reader(router.partitionId(), null);
+    }
+
+    @Override
+    public List<@Nullable Entry> getAll(List<Bytes> keys, ReadLevel level) {
+        return reads.getAll(keys, (shard, share) -> {
+            List<@Nullable Entry> entries = readerOf(shard, share.get(0)).getAll(share, level);
+            return entries != null ? entries : shard.store().getAll(router.partitionId(), share, level);
         });
     }
 

@@ -59,6 +59,16 @@ final class RoutedReads {
 
     /** Reads from all shards in parallel. */
     List<@Nullable Entry> getAll(List<Bytes> keys, ReadLevel level) {
+        return getAll(keys, (shard, share) -> shard.store().getAll(partitionId, share, level));
+    }
+
+    /** Reads some keys from one shard. */
+    interface ShardRead {
+        List<@Nullable Entry> getAll(ShardConnection shard, List<Bytes> keys);
+    }
+
+    /** Reads from all shards in parallel, with the given call. */
+    List<@Nullable Entry> getAll(List<Bytes> keys, ShardRead call) {
         @Nullable Entry[] entries = new Entry[keys.size()];
         List<Integer> left = IntStream.range(0, keys.size()).boxed().toList();
         SlotRouter.Retry retry = router.retry();
@@ -72,7 +82,7 @@ final class RoutedReads {
             boolean hasOwner = next.isEmpty();
             List<FutureTask<List<Integer>>> reads = new ArrayList<>();
             groups.forEach(
-                    (shard, indexes) -> reads.add(new FutureTask<>(() -> read(shard, keys, indexes, level, entries))));
+                    (shard, indexes) -> reads.add(new FutureTask<>(() -> read(shard, keys, indexes, call, entries))));
             try {
                 reads.stream().skip(1).forEach(router.directory().executor()::execute);
             } catch (RejectedExecutionException e) {
@@ -89,10 +99,10 @@ final class RoutedReads {
 
     /** Stores the entries of these keys in the array; returns the indexes that must be routed again. */
     private List<Integer> read(
-            ShardConnection shard, List<Bytes> keys, List<Integer> indexes, ReadLevel level, @Nullable Entry[] into) {
+            ShardConnection shard, List<Bytes> keys, List<Integer> indexes, ShardRead call, @Nullable Entry[] into) {
         List<Bytes> share = indexes.stream().map(keys::get).toList();
         try {
-            List<@Nullable Entry> found = shard.store().getAll(partitionId, share, level);
+            List<@Nullable Entry> found = call.getAll(shard, share);
             for (int i = 0; i < indexes.size(); i++) {
                 into[indexes.get(i)] = found.get(i);
             }

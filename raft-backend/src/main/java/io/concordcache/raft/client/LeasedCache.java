@@ -1,0 +1,137 @@
+package io.concordcache.raft.client;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.lease.LeasedNearCache;
+import io.concordcache.raft.lease.SubLeases;
+import io.concordcache.raft.near.HeapEstimator;
+import io.concordcache.raft.near.NearCacheMap;
+import io.concordcache.raft.store.NearCachePool;
+import io.concordcache.raft.wire.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The leased near cache of one cache, which all its readers share, and the reads that fill and revalidate it. Thread-safe. */
+final class LeasedCache {
+    // The most unverified entries that one read revalidates besides its own keys
+    private static final int MAX_REVALIDATED_KEYS = 8192;
+    private static final int MAX_REVALIDATED_BYTES = 512 << 10;
+
+    /** With this many revalidations in flight, written values stay unverified until they are read. */
+    private static final int MAX_REVALIDATIONS = 32;
+
+    private final long cacheId;
+    private final ClientLease lease;
+    private final ReadBatcher batcher;
+    private final NearCacheMap<Bytes, LeasedNearCache.CachedRead<Entry>> map;
+    private final LeasedNearCache.CacheView<Entry> view;
+    private final Set<CompletableFuture<?>> revalidations = ConcurrentHashMap.newKeySet();
+    private volatile boolean wantsHits = true;
+
+    LeasedCache(long cacheId, long maxEntries, NearCachePool pool, ClientLease lease, ReadBatcher batcher) {
+        this.cacheId = cacheId;
+        this.lease = lease;
+        this.batcher = batcher;
+        this.map =
+                new NearCacheMap<>(pool, maxEntries, (key, copy) -> HeapEstimator.ofNearCacheEntry(key, copy.entry()));
+        this.view = lease.nearCache().open(cacheId, map);
+    }
+
+    long cacheId() {
+        return cacheId;
+    }
+
+    LeasedNearCache.CacheView<Entry> view() {
+        return view;
+    }
+
+    /** Returns whether the cache was bounded at the last read. If it gets a bound later, the first eviction causes a read. */
+    boolean wantsHits() {
+        return wantsHits;
+    }
+
+    /** Returns the entry that may serve a read now, or null, and keeps the lease alive. The caller checks its TTL. */
+    LeasedNearCache.@Nullable CachedRead<Entry> get(Bytes key) {
+        long now = System.nanoTime();
+        lease.renewIfDue(now);
+        return view.get(key, now);
+    }
+
+    /** As {@link #get}, for all keys at one instant. */
+    @Nullable
+    List<LeasedNearCache.CachedRead<Entry>> getAll(List<Bytes> keys) {
+        lease.renewIfDue(System.nanoTime());
+        return view.getAll(keys, System::nanoTime);
+    }
+
+    /** Completes after the requests in flight that may spare a read of these keys, or allow caching its result. */
+    CompletableFuture<Void> prepare(List<Bytes> keys) {
+        List<CompletableFuture<?>> awaited = new ArrayList<>();
+        CompletableFuture<?> leased = lease.acquire();
+        if (keys.stream().allMatch(key -> map.peek(key) != null)) {
+            awaited.add(leased);
+            awaited.addAll(revalidations);
+        } else if (lease.nearCache().leaseNumber() == SubLeases.NONE) {
+            awaited.add(leased);
+        }
+        return CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new));
+    }
+
+    /**
+     * Reads keys from the member in one attempt, and caches the results. If the near cache has some of them, other unverified entries
+     * are revalidated too. The future yields null if the attempt fails.
+     */
+    CompletableFuture<@Nullable List<@Nullable Entry>> read(List<Bytes> keys) {
+        List<Bytes> others = keys.stream().anyMatch(key -> map.peek(key) != null)
+                ? view.nextUnverified(MAX_REVALIDATED_KEYS, MAX_REVALIDATED_BYTES)
+                : List.of();
+        return read(
+                others.isEmpty()
+                        ? keys
+                        : Stream.concat(keys.stream(), others.stream()).toList(),
+                keys.size());
+    }
+
+    private CompletableFuture<@Nullable List<@Nullable Entry>> read(List<Bytes> keys, int wanted) {
+        LeasedRead read = new LeasedRead(cacheId, view, keys, wanted, view::begin);
+        CompletableFuture<@Nullable List<@Nullable Entry>> entries = batcher.submit(read.request())
+                .<@Nullable List<@Nullable Entry>>thenApply(result -> complete(read, result));
+        if (wanted < keys.size()) {
+            revalidations.add(entries);
+            var unused = entries.whenComplete((found, failure) -> revalidations.remove(entries));
+        }
+        return entries;
+    }
+
+    private @Nullable List<@Nullable Entry> complete(LeasedRead read, @Nullable ReadResult result) {
+        if (result == null) {
+            return null;
+        }
+        wantsHits = result.wantsHits();
+        return read.complete(result);
+    }
+
+    /** Revalidates the entries of these keys in the background. */
+    void revalidate(List<Bytes> keys) {
+        if (!keys.isEmpty() && revalidations.size() < MAX_REVALIDATIONS) {
+            var unused = read(keys, 0);
+        }
+    }
+
+    /** Revalidates entries with the read that the member has made after their write. */
+    void revalidated(Request.ConditionalRead sent, long sequence, @Nullable ReadResult result) {
+        var unused = complete(
+                new LeasedRead(cacheId, view, sent.keys(), 0, key -> view.beginAfter(key, sent.lease(), sequence)),
+                result);
+    }
+
+    void close() {
+        lease.nearCache().close(cacheId);
+        map.close();
+    }
+}
