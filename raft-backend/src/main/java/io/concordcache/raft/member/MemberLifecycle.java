@@ -184,7 +184,7 @@ final class MemberLifecycle {
     private void reloadAccess(AccessFileWatcher access) {
         if (access.reloadIfChanged()) {
             components.changeStreams.checkAll();
-            components.clients.revokeAll(); // revalidation checks the new roles
+            components.leases.clients().revokeAll(); // revalidation checks the new roles
         }
     }
 
