@@ -41,7 +41,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
-/** Counts the messages that clients with default settings send: one of the leader, one of a follower, and one of a single server. */
+/** Counts the messages that clients with default near-cache settings send: one of the leader, one of a follower, and one of a single server. */
 @Tag("slow")
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -67,8 +67,8 @@ class WarmNearCacheTest {
 
         Client(Member member) {
             this.member = member;
-            manager = connect("");
-            otherManager = connect("?limits.key=2KB");
+            manager = connect("?caches.default.max-entries=100000");
+            otherManager = connect("?caches.default.max-entries=100000&limits.key=2KB");
         }
 
         private ConcordCacheManager connect(String settings) {
@@ -94,7 +94,7 @@ class WarmNearCacheTest {
             return requestsOf(manager);
         }
 
-        /** Returns the requests by type without lease requests, of which it allows two beyond the periodic ones. */
+        /** Returns the requests by type without lease requests and hit reports, of which it allows two beyond the periodic renewals. */
         Map<String, Long> sentBy(Runnable action) {
             long began = System.nanoTime();
             Map<String, Long> before = requests();
@@ -102,9 +102,10 @@ class WarmNearCacheTest {
             Map<String, Long> sent = requests();
             sent.replaceAll((type, count) -> count - before.getOrDefault(type, 0L));
             sent.values().removeIf(count -> count == 0);
-            assertThat(sent.getOrDefault(RENEWAL, 0L))
+            assertThat(sent.getOrDefault(RENEWAL, 0L) + sent.getOrDefault("Used", 0L))
                     .isLessThanOrEqualTo(2 + (System.nanoTime() - began) / 250_000_000);
             sent.remove(RENEWAL);
+            sent.remove("Used");
             sent.remove("Caches"); // the periodic check for changed definitions
             return sent;
         }
@@ -219,6 +220,19 @@ class WarmNearCacheTest {
                             .containsEntry(8, value(8))))
                     .containsEntry(READ, 1L);
         }
+    }
+
+    @Test
+    void renewalsCarryTheHitsForEviction() {
+        Client client = clients.get(1);
+        client.warm(1);
+        Map<String, Long> before = client.requests();
+        while (client.requests().get(RENEWAL) < before.get(RENEWAL) + 4) {
+            client.read(1);
+        }
+
+        assertThat(client.requests().getOrDefault("Used", 0L) - before.getOrDefault("Used", 0L))
+                .isLessThanOrEqualTo(1);
     }
 
     @Test

@@ -41,6 +41,7 @@ final class ClientLease implements MemberChannels.Listener {
     private final MemberChannels channels;
     private final long longest;
     private final ClientCounters counters;
+    private final HitReporter reporter;
     private final String name = UUID.randomUUID().toString();
     private final LeasedNearCache copies;
     /** The member that received the last lease request; null if there was none. */
@@ -69,7 +70,13 @@ final class ClientLease implements MemberChannels.Listener {
     }
 
     /** @param longest the maximum lease duration; not zero */
-    ClientLease(ServerPool servers, MemberChannels channels, Duration longest, ClientCounters counters) {
+    ClientLease(
+            ServerPool servers,
+            MemberChannels channels,
+            Duration longest,
+            ClientCounters counters,
+            HitReporter reporter) {
+        this.reporter = reporter;
         this.counters = counters;
         this.servers = servers;
         this.channels = channels;
@@ -148,7 +155,8 @@ final class ClientLease implements MemberChannels.Listener {
             return channels.call(asked, basic, TIMEOUT);
         }
         long hits = counters.localHits();
-        Request resumable = new Request.ResumableLease(name, lease, Math.max(0, hits - reportedHits.getAndSet(hits)));
+        Request resumable = new Request.ResumableLease(
+                name, lease, Math.max(0, hits - reportedHits.getAndSet(hits)), reporter.takeForRenewal());
         return channels.call(asked, resumable, TIMEOUT).thenCompose(response -> {
             boolean isOlder = ResponseMapper.isNotUnderstood(response);
             if (isGrantor(asked)) {

@@ -225,9 +225,10 @@ public final class ClientStore implements CacheStore {
         reads = new RemoteReader(servers, settings.operationTimeout());
         servers.onNewCluster(this::beganAnew);
         servers.onLoadStamp(reads::recordLoadStamp);
+        HitReporter reporter = new HitReporter(servers, channels, scheduler);
         lease = settings.readLease().isZero()
                 ? null
-                : new ClientLease(servers, channels, settings.readLease(), counters);
+                : new ClientLease(servers, channels, settings.readLease(), counters, reporter);
         joined = new ReadBatcher(
                 servers,
                 channels,
@@ -245,7 +246,7 @@ public final class ClientStore implements CacheStore {
                 joined,
                 feeds,
                 leased,
-                new HitReporter(servers, channels, scheduler),
+                reporter,
                 memory.nearCaches(),
                 counters,
                 settings.operationTimeout());
@@ -295,7 +296,8 @@ public final class ClientStore implements CacheStore {
         boolean isForwarded = servers.needsForwarding();
         Member asked = servers.leaderOrCurrent();
         Request request = isForwarded ? new Request.Forward(entry) : new Request.Append(entry, "");
-        Function<Request, CompletableFuture<Response>> call = sent -> channels.append(asked, sent, settings.operationTimeout());
+        Function<Request, CompletableFuture<Response>> call =
+                sent -> channels.append(asked, sent, settings.operationTimeout());
         CompletableFuture<Response> answer =
                 ownWrites == null ? call.apply(request) : ownWrites.append(asked, entry, request, call);
         return answer.thenApply(response -> {

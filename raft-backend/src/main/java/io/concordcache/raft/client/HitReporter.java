@@ -29,6 +29,9 @@ final class HitReporter {
     private static final Logger LOG = Log.of(HitReporter.class);
     private static final long DELAY_MILLIS = 100;
 
+    /** Lease renewals carry the hits under a lease, unless there is none for this long. */
+    private static final long RENEWAL_WAIT_MILLIS = 500;
+
     /** A miss usually leads to a write and an eviction, so the hits before it are more urgent. */
     private static final long DELAY_AFTER_MISS_MILLIS = 10;
 
@@ -47,6 +50,10 @@ final class HitReporter {
     private final Set<Recorder> recorders = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicBoolean scheduledSoon = new AtomicBoolean();
+    private final AtomicBoolean awaitsRenewal = new AtomicBoolean();
+    private final AtomicBoolean wasRenewed = new AtomicBoolean();
+    private final Runnable report = this::report;
+    private final Runnable reportUnlessRenewed = this::reportUnlessRenewed;
 
     /** Confined to the scheduler's thread. */
     private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
@@ -79,14 +86,22 @@ final class HitReporter {
         void hit(Bytes key) {
             if (blocks.get() < MAX_BLOCKS) {
                 keys.add(key);
-                schedule(scheduled, DELAY_MILLIS);
+                schedule(scheduled, report, DELAY_MILLIS);
+            }
+        }
+
+        /** As {@link #hit}, under a lease. */
+        void leasedHit(Bytes key) {
+            if (blocks.get() < MAX_BLOCKS) {
+                keys.add(key);
+                schedule(awaitsRenewal, reportUnlessRenewed, RENEWAL_WAIT_MILLIS);
             }
         }
 
         /** Notes that a read found no entry in the cluster. */
         void miss() {
-            if (scheduled.get()) {
-                schedule(scheduledSoon, DELAY_AFTER_MISS_MILLIS);
+            if (scheduled.get() || awaitsRenewal.get()) {
+                schedule(scheduledSoon, report, DELAY_AFTER_MISS_MILLIS);
             }
         }
 
@@ -95,7 +110,7 @@ final class HitReporter {
         }
     }
 
-    private void schedule(AtomicBoolean pending, long millis) {
+    private void schedule(AtomicBoolean pending, Runnable task, long millis) {
         if (pending.get() || !pending.compareAndSet(false, true)) {
             return;
         }
@@ -103,7 +118,7 @@ final class HitReporter {
             var unused = scheduler.schedule(
                     () -> {
                         pending.set(false);
-                        report();
+                        task.run();
                     },
                     millis,
                     TimeUnit.MILLISECONDS);
@@ -112,9 +127,23 @@ final class HitReporter {
         }
     }
 
+    /** Takes the recorded hits for a lease renewal. */
+    Request.Used takeForRenewal() {
+        wasRenewed.set(true);
+        return new Request.Used(drain());
+    }
+
+    private void reportUnlessRenewed() {
+        if (wasRenewed.getAndSet(false)) {
+            schedule(awaitsRenewal, reportUnlessRenewed, RENEWAL_WAIT_MILLIS);
+        } else {
+            report();
+        }
+    }
+
     private void report() {
         if (!inFlight.isDone()) {
-            schedule(scheduled, DELAY_MILLIS);
+            schedule(scheduled, report, DELAY_MILLIS);
             return;
         }
         Map<Long, List<Bytes>> keys = drain();
@@ -128,7 +157,7 @@ final class HitReporter {
     }
 
     /** Takes all recorded hits, and returns them in their order, or a uniform sample if they are too many. */
-    private Map<Long, List<Bytes>> drain() {
+    private synchronized Map<Long, List<Bytes>> drain() {
         Map<Long, List<Bytes>> keys = new HashMap<>();
         for (Recorder recorder : recorders) {
             var unused = recorder.keys.drain(

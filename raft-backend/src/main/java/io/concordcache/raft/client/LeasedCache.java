@@ -31,7 +31,6 @@ final class LeasedCache {
     private final NearCacheMap<Bytes, LeasedNearCache.CachedRead<Entry>> map;
     private final LeasedNearCache.CacheView<Entry> view;
     private final Set<CompletableFuture<?>> revalidations = ConcurrentHashMap.newKeySet();
-    private volatile boolean wantsHits = true;
 
     LeasedCache(long cacheId, long maxEntries, NearCachePool pool, ClientLease lease, ReadBatcher batcher) {
         this.cacheId = cacheId;
@@ -48,11 +47,6 @@ final class LeasedCache {
 
     LeasedNearCache.CacheView<Entry> view() {
         return view;
-    }
-
-    /** Returns whether the cache was bounded at the last read. If it gets a bound later, the first eviction causes a read. */
-    boolean wantsHits() {
-        return wantsHits;
     }
 
     /** Returns the entry that may serve a read now, or null, and keeps the lease alive. The caller checks its TTL. */
@@ -99,21 +93,13 @@ final class LeasedCache {
 
     private CompletableFuture<@Nullable List<@Nullable Entry>> read(List<Bytes> keys, int wanted) {
         LeasedRead read = new LeasedRead(cacheId, view, keys, wanted, view::begin);
-        CompletableFuture<@Nullable List<@Nullable Entry>> entries = batcher.submit(read.request())
-                .<@Nullable List<@Nullable Entry>>thenApply(result -> complete(read, result));
+        CompletableFuture<@Nullable List<@Nullable Entry>> entries =
+                batcher.submit(read.request()).<@Nullable List<@Nullable Entry>>thenApply(read::complete);
         if (wanted < keys.size()) {
             revalidations.add(entries);
             var unused = entries.whenComplete((found, failure) -> revalidations.remove(entries));
         }
         return entries;
-    }
-
-    private @Nullable List<@Nullable Entry> complete(LeasedRead read, @Nullable ReadResult result) {
-        if (result == null) {
-            return null;
-        }
-        wantsHits = result.wantsHits();
-        return read.complete(result);
     }
 
     /** Revalidates the entries of these keys in the background. */
@@ -125,9 +111,8 @@ final class LeasedCache {
 
     /** Revalidates entries with the read that the member has made after their write. */
     void revalidated(Request.ConditionalRead sent, long sequence, @Nullable ReadResult result) {
-        var unused = complete(
-                new LeasedRead(cacheId, view, sent.keys(), 0, key -> view.beginAfter(key, sent.lease(), sequence)),
-                result);
+        var unused = new LeasedRead(cacheId, view, sent.keys(), 0, key -> view.beginAfter(key, sent.lease(), sequence))
+                .complete(result);
     }
 
     void close() {

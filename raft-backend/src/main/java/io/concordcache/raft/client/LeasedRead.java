@@ -70,7 +70,10 @@ final class LeasedRead {
 
     /** Updates the near cache. Returns the wanted entries, or null if the response does not determine them. */
     @Nullable
-    List<@Nullable Entry> complete(ReadResult result) {
+    List<@Nullable Entry> complete(@Nullable ReadResult result) {
+        if (result == null) {
+            return null;
+        }
         int count = result.entries().size();
         if (count != (result.isConditional() ? items.size() : request.wanted())) {
             return null;

@@ -90,7 +90,7 @@ final class NearCacheReader implements EntryReader {
         if (cache != null) {
             LeasedNearCache.CachedRead<Entry> cached = leasedEntry(cache, key);
             return cached != null
-                    ? hit(cache, key, cached.entry())
+                    ? hit(key, cached.entry())
                     : readThrough(cache, List.of(key)).get(0);
         }
         if (level == ReadLevel.LINEARIZABLE || ended) {
@@ -177,16 +177,16 @@ final class NearCacheReader implements EntryReader {
         }
         List<@Nullable Entry> entries = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
-            entries.add(hit(cache, keys.get(i), cached.get(i).entry()));
+            entries.add(hit(keys.get(i), cached.get(i).entry()));
         }
         return entries;
     }
 
     /** Counts a hit, and returns its entry. */
-    private @Nullable Entry hit(LeasedCache cache, Bytes key, @Nullable Entry entry) {
+    private @Nullable Entry hit(Bytes key, @Nullable Entry entry) {
         hits.increment();
-        if (entry != null && cache.wantsHits()) {
-            recorder.hit(key);
+        if (entry != null) {
+            recorder.leasedHit(key);
         }
         return entry;
     }
@@ -220,7 +220,7 @@ final class NearCacheReader implements EntryReader {
         return entry != null
                 && entry.version() == revision
                 && entry.expiresAtMillis() == expiresAtMillis
-                && hit(cache, key, entry) != null;
+                && hit(key, entry) != null;
     }
 
     @Override
@@ -238,7 +238,7 @@ final class NearCacheReader implements EntryReader {
         LeasedCache cache = leasedFor(level);
         if (cache != null) {
             LeasedNearCache.CachedRead<Entry> copy = leasedEntry(cache, key);
-            return copy == null || copy.entry() == null ? null : hit(cache, key, copy.entry());
+            return copy == null || copy.entry() == null ? null : hit(key, copy.entry());
         }
         return level == ReadLevel.LINEARIZABLE || ended ? null : cachedEntry(key, level);
     }

@@ -9,12 +9,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cacheable for each entry, whether it may be cached under the lease
  * @param isConditional whether it responds to a conditional read, and so may have digests in place of entries
- * @param wantsHits whether near-cache hits of this cache must be reported for eviction
  */
-record ReadResult(List<@Nullable Entry> entries, List<Boolean> cacheable, boolean isConditional, boolean wantsHits) {
+record ReadResult(List<@Nullable Entry> entries, List<Boolean> cacheable, boolean isConditional) {
     /** Returns the result of the key with this index. */
     ReadResult at(int index) {
-        return new ReadResult(
-                entries.subList(index, index + 1), cacheable.subList(index, index + 1), isConditional, wantsHits);
+        return new ReadResult(entries.subList(index, index + 1), cacheable.subList(index, index + 1), isConditional);
     }
 }

@@ -72,14 +72,14 @@ final class RemoteReader {
     ReadResult resultOf(@Nullable Response response) {
         if (response instanceof Response.ConditionalEntries found) {
             recordResponse(found.entries());
-            return new ReadResult(found.entries().entries(), found.cacheable(), true, found.wantsHits());
+            return new ReadResult(found.entries().entries(), found.cacheable(), true);
         } else if (response instanceof Response.LeasedEntries found) {
             recordResponse(found.entries());
-            return new ReadResult(found.entries().entries(), found.cacheable(), false, true);
+            return new ReadResult(found.entries().entries(), found.cacheable(), false);
         } else if (response instanceof Response.Entries found) {
             recordResponse(found);
             return new ReadResult(
-                    found.entries(), Collections.nCopies(found.entries().size(), false), false, true);
+                    found.entries(), Collections.nCopies(found.entries().size(), false), false);
         }
         return null;
     }

@@ -160,8 +160,9 @@ public sealed interface Request {
      * A {@link Lease} from a client that keeps its entries when the lease expires, and may resume it later.
      *
      * @param localHits the reads that its near caches have served since its last request
+     * @param hits a sample of them; ignored if the client may not read these caches
      */
-    record ResumableLease(String client, long lease, long localHits) implements Request {
+    record ResumableLease(String client, long lease, long localHits, Used hits) implements Request {
         @Override
         public void needs(Needs needs) {
             needs.anyRole();

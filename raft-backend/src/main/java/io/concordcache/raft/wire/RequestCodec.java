@@ -127,6 +127,7 @@ public final class RequestCodec {
             out.writeString(lease.client());
             out.writeLong(lease.lease());
             out.writeVarLong(lease.localHits());
+            writeUsed(out, lease.hits());
         } else if (request instanceof Request.ConditionalRead read) {
             EnumCodec.write(out, RequestTag.CONDITIONAL_READ);
             writeConditionalRead(out, read);
@@ -141,10 +142,7 @@ public final class RequestCodec {
             out.writeByte(dropped.served() ? 1 : 0);
         } else if (request instanceof Request.Used used) {
             EnumCodec.write(out, RequestTag.USED);
-            writeList(out, List.copyOf(used.keys().entrySet()), (to, cache) -> {
-                to.writeLong(cache.getKey());
-                writeList(to, cache.getValue(), ByteWriter::writeBytes);
-            });
+            writeUsed(out, used);
         } else if (request instanceof Request.Fence) {
             EnumCodec.write(out, RequestTag.FENCE);
         } else if (request instanceof Request.Caches) {
@@ -269,7 +267,8 @@ public final class RequestCodec {
                 yield new Request.ReadToKeep(readRead(in), lease);
             }
             case LEASE -> new Request.Lease(in.readString(), in.readLong());
-            case RESUMABLE_LEASE -> new Request.ResumableLease(in.readString(), in.readLong(), in.readVarLong());
+            case RESUMABLE_LEASE ->
+                new Request.ResumableLease(in.readString(), in.readLong(), in.readVarLong(), readUsed(in));
             case CONDITIONAL_READ -> readConditionalRead(in);
             case APPEND_AND_READ -> {
                 List<Request.ConditionalRead> reads = readList(in, RequestCodec::readConditionalRead);
@@ -340,6 +339,13 @@ public final class RequestCodec {
     private static Request.Append readAppend(ByteReader in, boolean wantsTerm) {
         String from = in.readString();
         return new Request.Append(CommandCodec.readRequest(in, 0), from, wantsTerm);
+    }
+
+    private static void writeUsed(ByteWriter out, Request.Used used) {
+        writeList(out, List.copyOf(used.keys().entrySet()), (to, cache) -> {
+            to.writeLong(cache.getKey());
+            writeList(to, cache.getValue(), ByteWriter::writeBytes);
+        });
     }
 
     private static Request.Used readUsed(ByteReader in) {

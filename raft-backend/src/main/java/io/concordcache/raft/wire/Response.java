@@ -275,10 +275,8 @@ public sealed interface Response {
      *
      * @param cacheable as in {@link LeasedEntries}
      * @param sequence invalidations with a higher number may concern these entries
-     * @param wantsHits whether the cache is bounded, so that the client should send {@link Request.Used}
      */
-    record ConditionalEntries(Entries entries, List<Boolean> cacheable, long sequence, boolean wantsHits)
-            implements Response {
+    record ConditionalEntries(Entries entries, List<Boolean> cacheable, long sequence) implements Response {
         public ConditionalEntries {
             cacheable = List.copyOf(cacheable);
         }

@@ -401,15 +401,11 @@ public final class ResponseCodec {
         writeEntries(out, found.entries());
         writeList(out, found.cacheable(), (to, each) -> to.writeByte(each ? 1 : 0));
         out.writeLong(found.sequence());
-        out.writeByte(found.wantsHits() ? 1 : 0);
     }
 
     private static Response.ConditionalEntries readConditionalEntries(ByteReader in) {
         return new Response.ConditionalEntries(
-                readEntries(in, in.readLong()),
-                readList(in, from -> from.readByte() != 0),
-                in.readLong(),
-                in.readByte() != 0);
+                readEntries(in, in.readLong()), readList(in, from -> from.readByte() != 0), in.readLong());
     }
 
     private static void writeApplied(ByteWriter out, Applied applied) {

@@ -133,7 +133,7 @@ class NeedsTest {
         all.put(
                 new Request.ReadToKeep(new Request.Read(7, List.of(KEY), ReadLevel.LINEARIZABLE, 0), 1),
                 List.of("READ 7"));
-        all.put(new Request.ResumableLease("client", 0, 0), List.of("any"));
+        all.put(new Request.ResumableLease("client", 0, 0, new Request.Used(Map.of())), List.of("any"));
         all.put(new Request.ConditionalRead(7, List.of(KEY), List.of(0L), 1, 1), List.of("READ 7"));
         all.put(new Request.AppendAndRead(LogEntry.registration(0), List.of()), List.of("any"));
         all.put(new Request.Lease("client", 0), List.of("any"));

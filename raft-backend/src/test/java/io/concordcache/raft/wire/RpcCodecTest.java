@@ -61,7 +61,7 @@ class RpcCodecTest {
                 new Request.Read(7, List.of(KEY, Bytes.EMPTY), ReadLevel.SESSION, 12),
                 new Request.ReadToKeep(new Request.Read(7, List.of(KEY), ReadLevel.LINEARIZABLE, 0), -3),
                 new Request.Lease("client", -3),
-                new Request.ResumableLease("client", -3, 500),
+                new Request.ResumableLease("client", -3, 500, new Request.Used(Map.of(7L, List.of(KEY)))),
                 new Request.ConditionalRead(7, List.of(KEY, Bytes.EMPTY), List.of(0L, 9L), 1, -3),
                 new Request.AppendAndRead(
                         LogEntry.registration(0),
@@ -146,11 +146,11 @@ class RpcCodecTest {
                         new Response.Entries(Arrays.asList(ENTRY, null), 3, 4, 5), List.of(true, false)),
                 new Response.LeaseGrant(-3, 1_000_000, null),
                 new Response.ConditionalEntries(
-                        new Response.Entries(Arrays.asList(ENTRY, null), 3, 4, 5, 6), List.of(true, false), -2, true),
+                        new Response.Entries(Arrays.asList(ENTRY, null), 3, 4, 5, 6), List.of(true, false), -2),
                 new Response.AppendedAndRead(
                         new Response.Appended(new Applied(Applied.Result.APPLIED, List.of(), List.of()), 3, 0),
                         List.of(new Response.ConditionalEntries(
-                                new Response.Entries(List.of(ENTRY), 3, 4, 5, 6), List.of(true), -2, false))),
+                                new Response.Entries(List.of(ENTRY), 3, 4, 5, 6), List.of(true), -2))),
                 new Response.LeaseGrant(0, 5, DROP),
                 DROP,
                 new Response.CacheList(

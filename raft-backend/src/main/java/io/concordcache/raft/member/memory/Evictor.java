@@ -175,6 +175,15 @@ public final class Evictor {
         }
     }
 
+    /** Records the near-cache hits of one of this member's clients; a follower reports them with its own reads. */
+    public void recordClientHits(Request.Used hits) {
+        if (lead.isLocal()) {
+            recordRemoteReads(hits);
+        } else {
+            hits.keys().forEach((cacheId, keys) -> keys.forEach(key -> recordAccess(cacheId, key)));
+        }
+    }
+
     /** On the leader: updates the eviction policy with the changes of a log entry. */
     public void applied(List<Change> changes, CacheState after) {
         if (evictions.hasShrunk() && pressure.isLow(after)) {

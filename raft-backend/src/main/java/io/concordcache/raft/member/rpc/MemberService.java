@@ -105,6 +105,10 @@ public final class MemberService implements RpcService.Handler {
         Response response;
         try {
             authorizer.authorize(request, caller);
+            if (request instanceof Request.ResumableLease renewal) {
+                var unused = answerAtOnce(
+                        renewal.hits(), caller); // authorized separately: a destroyed cache must not cost the lease
+            }
             response = dispatch(request, caller);
         } catch (StoreException e) {
             response = ResponseMapper.toResponse(e);

@@ -1,7 +1,6 @@
 package io.concordcache.raft.member.rpc;
 
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.CacheReader;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ShardState;
@@ -85,6 +84,10 @@ public final class ReadHandler implements MemberService.RequestHandler {
 
     @Override
     public @Nullable Response tryHandleInline(Request request) {
+        if (request instanceof Request.Used hits) {
+            evictor.recordClientHits(hits);
+            return new Response.Done();
+        }
         if (request instanceof Request.ConditionalRead read) {
             ReplicaReader.Found found = read.keys().size() > MAX_INLINE_KEYS
                     ? null
@@ -177,9 +180,7 @@ public final class ReadHandler implements MemberService.RequestHandler {
             entries.add(entry != null && read.omitsValue(i, version) ? EntryDigest.of(entry) : entry);
         }
         countServed(read.cacheId(), found.entries().subList(0, read.wanted()));
-        CacheReader cache = replica.state().reader(read.cacheId());
-        return new Response.ConditionalEntries(
-                entriesResponse(entries, found.index()), cacheable, sequence, cache == null || cache.isBounded());
+        return new Response.ConditionalEntries(entriesResponse(entries, found.index()), cacheable, sequence);
     }
 
     private static List<@Nullable Entry> single(@Nullable Entry entry) {
