@@ -109,10 +109,13 @@ final class CacheComponents<K, V> {
         binding = MarshallerSelector.binding(name, configuration, manager).of(client);
         binding.applyDefinition(info.definition());
         isPartitioned = info.definition().isPartitioned();
-        near = nearEntries == 0
+        near = nearBounds == null
                 ? null
                 : new NearCache<>(
-                        binding, statistics, nearEntries, store.memory().nearCaches());
+                        binding,
+                        statistics,
+                        nearBounds.maxDecoded(info.definition()),
+                        store.memory().nearCaches());
         KeyLocks locks = manager.node().shared(KeyLocks.class, () -> new KeyLocks(store.operationTimeout()));
         reads = new ReadPath<>(client, binding, expiry, loaderAndWriter, locks, near);
         loads = new LoadPath<>(client, binding, expiry, loaderAndWriter, locks, reads);

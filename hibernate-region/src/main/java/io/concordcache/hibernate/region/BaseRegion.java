@@ -181,10 +181,13 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
                 store.reader(existing.id(), copies),
                 copies == null
                         ? null
-                        : new NearCacheMap<>(store.memory().nearCaches(), copies.maxEntries(), NearEntry::heapBytes),
+                        : new NearCacheMap<>(
+                                store.memory().nearCaches(),
+                                copies.maxDecoded(existing.definition()),
+                                NearEntry::heapBytes),
                 copies == null || isReplica
                         ? null
-                        : new SentLoadTracker(store.memory().nearCaches(), copies.maxEntries()),
+                        : new SentLoadTracker(store.memory().nearCaches(), copies.maxDecoded(existing.definition())),
                 isReplica);
     }
 

@@ -13,6 +13,7 @@ import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.settings.SnapshotTriggers;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryLimit;
+import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.tls.SecuritySettings;
 import java.nio.file.Path;
@@ -628,7 +629,7 @@ final class SettingTable {
     static final Setting<Long> NEAR_CACHE_MAX_ENTRIES = Setting.of(
                     "near-cache-max-entries",
                     SettingType.count("number of entries", 1, 1_000_000_000L),
-                    1_000_000L,
+                    NearBounds.DEFAULT_MAX_ENTRIES,
                     "The maximum number of near-cache entries. With the default, `memory.max` usually bounds the near caches first.")
             .withTradeOffs(
                     "Hits deserialize their value, and on a client cost a round trip.",

@@ -1,5 +1,6 @@
 package io.concordcache.raft.store;
 
+import io.concordcache.raft.core.CacheDefinition;
 import java.time.Duration;
 
 /**
@@ -10,10 +11,25 @@ import java.time.Duration;
  *     positive
  */
 public record NearBounds(long maxEntries, Duration maxStaleness) {
+    /** The default bound, which is so high that bytes usually bound a near cache first. */
+    public static final long DEFAULT_MAX_ENTRIES = 1_000_000;
+
+    private static final long MIN_DEFAULT_DECODED = 10_000;
+
     public NearBounds {
         if (maxEntries < 1 || maxStaleness.isNegative() || maxStaleness.isZero()) {
             throw new IllegalArgumentException(
                     "the bounds of a near cache must be positive: " + maxEntries + " entries, " + maxStaleness);
         }
+    }
+
+    /**
+     * Returns how many decoded values to keep for a cache. They stay when their entries are evicted, so by default the cache's own bound
+     * limits them too.
+     */
+    public long maxDecoded(CacheDefinition cache) {
+        return maxEntries == DEFAULT_MAX_ENTRIES
+                ? Math.min(maxEntries, Math.max(MIN_DEFAULT_DECODED, cache.maxEntries()))
+                : maxEntries;
     }
 }

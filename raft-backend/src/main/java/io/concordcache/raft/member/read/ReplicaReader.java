@@ -56,7 +56,7 @@ public final class ReplicaReader {
     private Found lookUpAll(long cacheId, List<Bytes> keys, ReadLevel level) {
         RatisStateMachine from =
                 consistency.awaitReadable(level, leases -> leases.mayReadAll(cacheId, keys, System.nanoTime()));
-        long index = from.applied().get();
+        long index = visibleIndex(from);
         List<@Nullable Entry> entries = readAll(from, cacheId, keys, level);
         if (level == ReadLevel.LINEARIZABLE && !from.leases().areSettled(cacheId, keys, entries)) {
             entries = consistency.readSettled(
@@ -83,7 +83,7 @@ public final class ReplicaReader {
                 || from.state().shards().isPartitioned(cacheId)) {
             return null;
         }
-        long index = from.applied().get();
+        long index = visibleIndex(from);
         CacheState state = from.state();
         List<@Nullable Entry> entries = from.getAll(cacheId, keys);
         boolean isLate =
@@ -93,6 +93,14 @@ public final class ReplicaReader {
         }
         recordAccess(cacheId, keys, entries.subList(0, accessed));
         return new Found(entries, index);
+    }
+
+    /**
+     * Returns an index whose changes a read now sees. The leases admit readers just before the applied index advances; they are ahead of
+     * the state only while a snapshot is being restored, and then also ahead of the newest index.
+     */
+    private static long visibleIndex(RatisStateMachine from) {
+        return Math.max(from.applied().get(), Math.min(from.leases().applied(), from.newestIndex()));
     }
 
     private void recordAccess(long cacheId, List<Bytes> keys, List<@Nullable Entry> entries) {
