@@ -5,6 +5,7 @@ import io.concordcache.jcache.event.EventDispatcher;
 import io.concordcache.jcache.event.ListenerRegistration;
 import io.concordcache.jcache.management.CacheBeans;
 import io.concordcache.jcache.management.CacheStatistics;
+import io.concordcache.jcache.operation.AccessExpiry;
 import io.concordcache.jcache.operation.CacheClient;
 import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.ExceptionTranslator;
@@ -71,6 +72,7 @@ final class CacheComponents<K, V> {
     private final ConcordConfiguration<K, V> configuration;
     private final StoreView store;
     private final ExpiryEvaluator expiry;
+    private final AccessExpiry access;
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final @Nullable NearCache<K, V> near;
     private final CacheBeans beans;
@@ -117,7 +119,8 @@ final class CacheComponents<K, V> {
                         nearBounds.maxDecoded(info.definition()),
                         store.memory().nearCaches());
         KeyLocks locks = manager.node().shared(KeyLocks.class, () -> new KeyLocks(store.operationTimeout()));
-        reads = new ReadPath<>(client, binding, expiry, loaderAndWriter, locks, near);
+        access = new AccessExpiry(client, expiry, manager.executor());
+        reads = new ReadPath<>(client, binding, access, loaderAndWriter, locks, near);
         loads = new LoadPath<>(client, binding, expiry, loaderAndWriter, locks, reads);
         Duration refreshAfter = configuration.refreshAfter().orElse(settings.refreshAfter());
         refresher = refreshAfter.isZero()
@@ -275,6 +278,7 @@ final class CacheComponents<K, V> {
         manager.unregister(this);
         evictions.close();
         use.close();
+        access.close();
         client.close();
         if (near != null) {
             near.close();

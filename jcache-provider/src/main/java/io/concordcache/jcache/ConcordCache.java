@@ -648,7 +648,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     /** Returns the remaining TTL of an entry: {@link #ETERNAL} if it never expires, empty if there is no entry. */
     public Optional<Duration> remainingTtl(K key) {
         checkOpen(key);
-        io.concordcache.raft.core.Entry entry = reads.peek(key);
+        io.concordcache.raft.core.Entry entry = reads.peekDeadline(key);
         if (entry == null) {
             return Optional.empty();
         }

@@ -40,6 +40,7 @@ import javax.cache.event.CacheEntryEvent;
 import javax.cache.event.CacheEntryExpiredListener;
 import javax.cache.event.CacheEntryRemovedListener;
 import javax.cache.event.CacheEntryUpdatedListener;
+import javax.cache.expiry.AccessedExpiryPolicy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -127,6 +128,25 @@ class PartitionedCacheTest {
         there.forEach(
                 entry -> assertThat(found.put(entry.getKey(), entry.getValue())).isNull());
         return found;
+    }
+
+    @Test
+    void readsExtendEntriesOnAllShardsAndKeepOtherClientsWarm() {
+        open(types().expiry(AccessedExpiryPolicy.factoryOf(javax.cache.expiry.Duration.THIRTY_MINUTES)));
+        ENTRIES.forEach((key, value) -> here.put(key, value, Duration.ofMinutes(10)));
+        await().until(() -> localHitsThere() == KEYS.size());
+
+        assertThat(here.getAll(KEYS)).isEqualTo(ENTRIES);
+        here.close();
+
+        assertThat(localHitsThere()).isGreaterThanOrEqualTo(KEYS.size() - 3); // a lease may lapse on each shard
+        assertThat(KEYS).allMatch(key -> there.remainingTtl(key).orElseThrow().toMinutes() >= 29);
+    }
+
+    private long localHitsThere() {
+        long before = there.nearCacheStatistics().copyHits();
+        KEYS.forEach(there::containsKey);
+        return there.nearCacheStatistics().copyHits() - before;
     }
 
     @Test

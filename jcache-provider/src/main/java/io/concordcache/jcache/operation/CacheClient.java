@@ -457,9 +457,13 @@ public final class CacheClient {
         }
     }
 
-    /** Sends a write without waiting for it or for locks. */
-    void send(Command.Write write, Runnable done) {
-        var unused = store.submit(write).whenComplete((outcomes, failure) -> done.run());
+    /** Like {@link #submit(Command)}, but reports every failure through the future. */
+    CompletableFuture<List<Outcome>> send(Command command) {
+        try {
+            return store.submit(command);
+        } catch (StoreException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /** Keeps only the last write for each key: unequal keys may have equal bytes. */

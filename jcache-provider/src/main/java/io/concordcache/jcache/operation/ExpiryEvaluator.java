@@ -3,6 +3,7 @@ package io.concordcache.jcache.operation;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.RequestRejectedException;
 import java.util.Set;
 import javax.cache.expiry.AccessedExpiryPolicy;
 import javax.cache.expiry.CreatedExpiryPolicy;
@@ -39,6 +40,8 @@ public final class ExpiryEvaluator {
      * definition.
      */
     private volatile @Nullable ExpiryRule amended;
+
+    private volatile boolean isReadOnly;
 
     private ExpiryEvaluator(UserCallback<ExpiryPolicy> policy, boolean standard, ExpiryRule rule) {
         this.policy = policy;
@@ -163,6 +166,29 @@ public final class ExpiryEvaluator {
     boolean expiresOnAccess() {
         ExpiryRule now = amended;
         return now == null ? accessCounts : !now.onAccess().equals(Expiry.UNCHANGED);
+    }
+
+    /** Returns the rule in force; null under a custom policy. */
+    @Nullable
+    ExpiryRule currentRule() {
+        ExpiryRule now = amended;
+        return now == null && standard ? rule : now;
+    }
+
+    /** Returns how a command states a TTL from {@link #forAccess}. {@link Expiry#BY_RULE} needs only read permission. */
+    Expiry toSend(Expiry access) {
+        return isEvaluatedLocally() || (amended != null && !isReadOnly) ? access : Expiry.BY_RULE;
+    }
+
+    /** Returns whether to repeat a failed access with the replicas' rule, because this client may not state an amended TTL. */
+    boolean fallBackToRule(Expiry sent, @Nullable Throwable failure) {
+        if (sent.equals(Expiry.BY_RULE)
+                || !(failure instanceof RequestRejectedException rejected)
+                || rejected.reason() != RequestRejectedException.Reason.FORBIDDEN) {
+            return false;
+        }
+        isReadOnly = true;
+        return !isEvaluatedLocally();
     }
 
     Expiry forAccess() {

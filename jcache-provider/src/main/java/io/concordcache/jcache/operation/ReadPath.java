@@ -1,11 +1,8 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.ArrayList;
@@ -13,30 +10,27 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Performs the reads of one cache, including access expiry (JSR-107 chapter 6). The caller records the statistics. */
 public final class ReadPath<K, V> {
     private final CacheClient client;
     private final EntryCodec<K, V> binding;
-    private final ExpiryEvaluator expiry;
+    private final AccessExpiry access;
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final ClusterLoadLocks clusterLocks;
     private final @Nullable NearCache<K, V> near;
-    /** Keys with an in-flight TTL extension, so that concurrent reads share one message. */
-    private final Set<Bytes> touching = ConcurrentHashMap.newKeySet();
 
     public ReadPath(
             CacheClient client,
             EntryCodec<K, V> binding,
-            ExpiryEvaluator expiry,
+            AccessExpiry access,
             LoaderAndWriter<K, V> loaderAndWriter,
             KeyLocks locks,
             @Nullable NearCache<K, V> near) {
         this.client = client;
         this.binding = binding;
-        this.expiry = expiry;
+        this.access = access;
         this.loaderAndWriter = loaderAndWriter;
         this.clusterLocks = new ClusterLoadLocks(client, locks);
         this.near = near;
@@ -65,6 +59,7 @@ public final class ReadPath<K, V> {
             V value = current(near, slot, level);
             if (value != null) {
                 notifyHit(hits, key, slot.key(), slot.version());
+                access.awaitIfUrgent(slot.key());
                 return value;
             }
         }
@@ -78,7 +73,9 @@ public final class ReadPath<K, V> {
         Entry entry = client.get(bytes, level);
         if (entry != null) {
             notifyHit(hits, key, bytes, entry.version());
-            return accessed(lookup, revision, entry);
+            V value = accessed(lookup, revision, entry);
+            access.awaitIfUrgent(bytes);
+            return value;
         }
         if (near != null) {
             near.absent(lookup);
@@ -121,7 +118,7 @@ public final class ReadPath<K, V> {
         V value = slot.hasValue() && client.isCurrent(slot, slot.key(), level) ? slot.instance() : null;
         if (value != null) {
             from.hit();
-            applyAccessExpiry(slot.key(), slot.version(), slot.expiresAtMillis());
+            access.record(slot.key(), slot.version(), slot.expiresAtMillis());
         }
         return value;
     }
@@ -216,49 +213,34 @@ public final class ReadPath<K, V> {
                 client.evict(bytes.get(i), entry.version());
             }
         }
+        bytes.forEach(access::awaitIfUrgent);
         return new FoundAll<>(values, missing);
     }
 
     /** Applies the access expiry to an entry and returns its value; null if this node cannot decode it. */
     public @Nullable V accessed(Bytes bytes, Entry entry) {
-        applyAccessExpiry(bytes, entry.version(), entry.expiresAtMillis());
+        access.record(bytes, entry.version(), entry.expiresAtMillis());
+        access.awaitIfUrgent(bytes);
         return binding.readValue(entry.value());
     }
 
     private @Nullable V accessed(NearCache.Lookup<V> lookup, long revision, Entry entry) {
-        if (near == null) {
-            return accessed(lookup.bytes(), entry);
-        }
-        applyAccessExpiry(lookup.bytes(), entry.version(), entry.expiresAtMillis());
-        return near.value(lookup, revision, entry);
+        access.record(lookup.bytes(), entry.version(), entry.expiresAtMillis());
+        return near == null ? binding.readValue(entry.value()) : near.value(lookup, revision, entry);
     }
 
-    /** Applies the access expiry: synchronously if it shortens the TTL, otherwise asynchronously. */
-    void applyAccessExpiry(Bytes key, long version, long deadlineMillis) {
-        if (!expiry.expiresOnAccess()) {
-            return;
-        }
-        Expiry access = expiry.forAccess();
-        if (access.equals(Expiry.UNCHANGED)) {
-            return;
-        }
-        // Extending the TTL by the cache's own rule needs only read permission.
-        Mutation moved = new Mutation.Touch(expiry.isEvaluatedLocally() ? access : Expiry.BY_RULE);
-        Command.Write touch = new Command.Write(client.cacheId(), key, new Condition.VersionIs(version), moved);
-        if (isShorter(access, deadlineMillis)) {
-            var unused = client.write(touch);
-        } else if (touching.add(key)) {
-            client.send(touch, () -> touching.remove(key));
-        }
-    }
-
-    private boolean isShorter(Expiry access, long deadlineMillis) {
-        return access.millis() != Expiry.NEVER
-                && (deadlineMillis == Expiry.NEVER || client.nowMillis() + access.millis() < deadlineMillis);
-    }
-
-    /** Like {@link #applyAccessExpiry}, when the deadline is unknown. */
+    /** Applies the access expiry to an entry whose deadline is unknown. */
     void applyAccessExpiry(Bytes key, long version) {
-        applyAccessExpiry(key, version, Expiry.NEVER);
+        access.record(key, version, Expiry.NEVER);
+    }
+
+    /** See {@link AccessExpiry#discard}. */
+    void discardAccess(Bytes key) {
+        access.discard(key);
+    }
+
+    /** Like {@link #peek}, with an expiry time that includes the deferred extensions. */
+    public @Nullable Entry peekDeadline(K key) {
+        return access.peek(lookup(key).bytes());
     }
 }

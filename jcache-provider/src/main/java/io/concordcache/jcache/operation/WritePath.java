@@ -113,6 +113,9 @@ public final class WritePath<K, V> {
     private WriteResult put(K key, V value, @Nullable Expiry ttl, Returning returning) {
         Bytes bytes = binding.key(key);
         Bytes stored = binding.value(value);
+        if (ttl != null) {
+            reads.discardAccess(bytes);
+        }
         if (loaderAndWriter.writesThrough()) {
             return exclusively(bytes, seen -> {
                 loaderAndWriter.write(new ConcordEntry<>(key, value));
@@ -244,7 +247,9 @@ public final class WritePath<K, V> {
 
     /** Changes the expiry of an entry. */
     public WriteResult touch(K key, Expiry ttl) {
-        return write(binding.key(key), Condition.PRESENT, new Mutation.Touch(ttl), Returning.NOTHING);
+        Bytes bytes = binding.key(key);
+        reads.discardAccess(bytes);
+        return write(bytes, Condition.PRESENT, new Mutation.Touch(ttl), Returning.NOTHING);
     }
 
     /** Calls the cache writer, if there is one, and stores nothing. */

@@ -241,7 +241,9 @@ final class WriteThrough {
             try {
                 return CacheClient.uninterruptibly(() -> commit(writes));
             } catch (CacheException e) {
-                writes.forEach(write -> client.send(removal(write), () -> {}));
+                writes.forEach(write -> {
+                    var unused = client.send(removal(write));
+                });
                 throw e instanceof CacheUnavailableException
                         ? new CacheOutcomeUnknownException(
                                 "the writer has made the change, but the cache may still hold the old value; remove the key: "

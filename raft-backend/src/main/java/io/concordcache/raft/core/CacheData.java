@@ -125,6 +125,13 @@ final class CacheData {
                 || (write.when() instanceof Condition.AbsentUnderLock && !holdsLock(key, write.lock(), stamp))) {
             return new Outcome(Outcome.Status.FAILED, beforeVersion, returned, beforeVersion);
         }
+        if (write.then() instanceof Mutation.Extend extend) {
+            Entry extended = extend.applyTo(before, owner.expiryRule(), stamp);
+            if (!Objects.equals(before, extended)) {
+                set(key, before, extended);
+            }
+            return new Outcome(Outcome.Status.HELD, beforeVersion, returned, beforeVersion);
+        }
         boolean isCheck =
                 (write.when() instanceof Condition.AbsentSince || write.when() instanceof Condition.UnwrittenSince)
                         && write.then() instanceof Mutation.Touch;
@@ -302,7 +309,7 @@ final class CacheData {
         return lock != null
                 && lock.token() != write.lock()
                 && lock.deadlineMillis() > Stamp.millis(stamp)
-                && !(write.then() instanceof Mutation.Evict);
+                && !(write.then() instanceof Mutation.Evict || write.then() instanceof Mutation.Extend);
     }
 
     Outcome lock(Bytes key, long ttlMillis, long stamp, List<Change> changes) {

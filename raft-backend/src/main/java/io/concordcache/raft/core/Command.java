@@ -40,8 +40,8 @@ public sealed interface Command {
     }
 
     /**
-     * Reports the keys and caches that this command may change, possibly more than once. A {@link Part} reports
-     * nothing.
+     * Reports the keys and caches that this command may change, possibly more than once. A {@link Part} and a
+     * {@link Mutation.Extend} report nothing.
      */
     default void touches(Touched touched) {
         // most commands change no entry
@@ -71,6 +71,9 @@ public sealed interface Command {
 
         @Override
         public int level() {
+            if (then instanceof Mutation.Extend) {
+                return FeatureLevel.DEFERRED_ACCESS;
+            }
             if (when instanceof Condition.AbsentUnderSoftLock) {
                 return FeatureLevel.ANNOTATION_LOCKS;
             }
@@ -85,7 +88,9 @@ public sealed interface Command {
         @Override
         public void needs(Needs needs) {
             boolean extendsLife =
-                    then instanceof Mutation.Touch touch && touch.expiry().equals(Expiry.BY_RULE);
+                    (then instanceof Mutation.Touch touch && touch.expiry().equals(Expiry.BY_RULE))
+                            || (then instanceof Mutation.Extend extend
+                                    && extend.expiry().equals(Expiry.BY_RULE));
             needs.role(extendsLife ? Role.READ : Role.WRITE, cacheId); // readers extend the TTL on access
             if (returning == Returning.VALUE_BEFORE) {
                 needs.role(Role.READ, cacheId);
@@ -107,6 +112,12 @@ public sealed interface Command {
                     && then instanceof Mutation.Touch
                     && returning == Returning.NOTHING;
             if (!isCheck) { // which must not invalidate its sender's cached miss
+                touchKey(touched);
+            }
+        }
+
+        private void touchKey(Touched touched) {
+            if (!(then instanceof Mutation.Extend)) {
                 touched.key(cacheId, key);
             }
         }
@@ -172,7 +183,7 @@ public sealed interface Command {
 
         @Override
         public void touches(Touched touched) {
-            writes.forEach(write -> touched.key(cacheId, write.key()));
+            writes.forEach(write -> write.touchKey(touched));
         }
     }
 

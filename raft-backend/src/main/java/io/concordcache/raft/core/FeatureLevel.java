@@ -24,6 +24,9 @@ public final class FeatureLevel {
     /** Adds {@link Command.BeginUpdate}, {@link Command.EndUpdate} and {@link Condition.AbsentUnderSoftLock}; a {@link Command.Tick} returns its timestamp. */
     public static final int ANNOTATION_LOCKS = 3;
 
+    /** Adds {@link Mutation.Extend}. */
+    public static final int DEFERRED_ACCESS = 3;
+
     /** The highest level that this release supports. */
     public static final int LATEST = ANNOTATION_LOCKS;
 
@@ -32,9 +35,10 @@ public final class FeatureLevel {
     /** Returns the names of this release's features that are disabled at a level; empty at {@link #LATEST}. */
     public static List<String> disabledAt(int level) {
         String locks = "soft locks for cache annotations";
+        String access = "batched access expiry";
         if (level < GUARDED_LOADS) {
-            return List.of("guarded loads", "TTL changes of Hibernate regions", "partitioned caches", locks);
+            return List.of("guarded loads", "TTL changes of Hibernate regions", "partitioned caches", locks, access);
         }
-        return level < ANNOTATION_LOCKS ? List.of(locks) : List.of();
+        return level < ANNOTATION_LOCKS ? List.of(locks, access) : List.of();
     }
 }

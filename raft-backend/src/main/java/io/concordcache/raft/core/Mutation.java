@@ -75,4 +75,37 @@ public sealed interface Mutation {
             return after == null ? Change.Kind.EXPIRED : Change.Kind.TOUCHED;
         }
     }
+
+    /**
+     * Postpones the expiry time for an earlier read, and never advances it. Needs {@link FeatureLevel#DEFERRED_ACCESS}.
+     *
+     * <p>It ignores key locks, yields no {@link Change} and invalidates no near cache: a reader that knows too early an expiry time reads
+     * the entry again at that time.
+     *
+     * @param expiry the TTL, counted from the read
+     * @param ageMillis the time since the read
+     * @param seenDeadlineMillis the expiry time that the reader saw; an entry whose TTL has been shortened since is left unchanged
+     */
+    record Extend(Expiry expiry, long ageMillis, long seenDeadlineMillis) implements Mutation {
+        public Extend {
+            if (ageMillis < 0) {
+                throw new IllegalArgumentException("the age of a read must not be negative: " + ageMillis + " ms");
+            }
+        }
+
+        @Override
+        public @Nullable Entry applyTo(@Nullable Entry current, ExpiryRule rule, long stamp) {
+            if (current == null || current.expiresAtMillis() < seenDeadlineMillis) {
+                return current;
+            }
+            Expiry effective = expiry.equals(Expiry.BY_RULE) ? rule.onAccess() : expiry;
+            long deadline = effective.deadline(Math.max(0, Stamp.millis(stamp) - ageMillis), current.expiresAtMillis());
+            return deadline > current.expiresAtMillis() ? current.withDeadline(deadline) : current;
+        }
+
+        @Override
+        public Change.Kind kind(@Nullable Entry before, @Nullable Entry after) {
+            return Change.Kind.TOUCHED;
+        }
+    }
 }

@@ -115,6 +115,9 @@ public final class CommandCodec {
     }
 
     private static int valueLength(Command.Write write) {
+        if (write.then() instanceof Mutation.Extend) {
+            return 3 * Long.BYTES; // covers its age and deadline
+        }
         return write.then() instanceof Mutation.Put put ? put.value().length() : 0;
     }
 
@@ -277,7 +280,8 @@ public final class CommandCodec {
         PUT,
         REMOVE,
         EVICT,
-        TOUCH
+        TOUCH,
+        EXTEND
     }
 
     static void writeCommand(ByteWriter out, Command command) {
@@ -560,6 +564,11 @@ public final class CommandCodec {
         } else if (mutation instanceof Mutation.Touch touch) {
             EnumCodec.write(out, MutationTag.TOUCH);
             writeExpiry(out, touch.expiry());
+        } else if (mutation instanceof Mutation.Extend extend) {
+            EnumCodec.write(out, MutationTag.EXTEND);
+            writeExpiry(out, extend.expiry());
+            out.writeVarLong(extend.ageMillis());
+            out.writeLong(extend.seenDeadlineMillis());
         } else {
             throw new IllegalStateException("no codec for mutation " + mutation.getClass());
         }
@@ -571,6 +580,7 @@ public final class CommandCodec {
             case REMOVE -> Mutation.REMOVE;
             case EVICT -> Mutation.EVICT;
             case TOUCH -> new Mutation.Touch(readExpiry(in));
+            case EXTEND -> new Mutation.Extend(readExpiry(in), in.readVarLong(), in.readLong());
         };
     }
 

@@ -83,6 +83,8 @@ class NeedsTest {
         all.put(PUT, List.of("WRITE 7"));
         all.put(write(Mutation.REMOVE, Command.Returning.VALUE_BEFORE), List.of("WRITE 7", "READ 7"));
         all.put(write(Mutation.EVICT, Command.Returning.NOTHING), List.of("WRITE 7"));
+        all.put(write(new Mutation.Extend(Expiry.BY_RULE, 0, 0), Command.Returning.NOTHING), List.of("READ 7"));
+        all.put(write(new Mutation.Extend(Expiry.ETERNAL, 0, 0), Command.Returning.NOTHING), List.of("WRITE 7"));
         all.put(write(new Mutation.Touch(Expiry.BY_RULE), Command.Returning.NOTHING), List.of("READ 7"));
         all.put(write(new Mutation.Touch(Expiry.after(0)), Command.Returning.NOTHING), List.of("WRITE 7"));
         all.put(new Command.Batch(7, List.of()), List.of("WRITE 7"));

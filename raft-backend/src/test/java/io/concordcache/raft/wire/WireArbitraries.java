@@ -59,6 +59,10 @@ final class WireArbitraries {
         all.put(Mutation.Remove.class, Arbitraries.just(Mutation.REMOVE));
         all.put(Mutation.Evict.class, Arbitraries.just(Mutation.EVICT));
         all.put(Mutation.Touch.class, expiries().map(Mutation.Touch::new));
+        all.put(
+                Mutation.Extend.class,
+                Combinators.combine(expiries(), Arbitraries.longs().greaterOrEqual(0), Arbitraries.longs())
+                        .as(Mutation.Extend::new));
         return all;
     }
 

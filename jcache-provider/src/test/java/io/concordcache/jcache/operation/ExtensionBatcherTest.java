@@ -1,0 +1,170 @@
+package io.concordcache.jcache.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.local.LocalStore;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+import javax.cache.expiry.EternalExpiryPolicy;
+import org.junit.jupiter.api.Test;
+
+class ExtensionBatcherTest {
+    private static final Bytes KEY = Bytes.wrap(new byte[] {1});
+    private static final long TTL = 1_000;
+
+    private long millis = 10_000;
+    private final LocalStore store = new LocalStore(() -> millis);
+    private final Queue<Runnable> background = new ConcurrentLinkedQueue<>();
+    private final Queue<StoreException> failures = new ArrayDeque<>();
+    private final ExpiryEvaluator expiry = ExpiryEvaluator.of(touched(TTL), new EternalExpiryPolicy());
+    private CacheClient client;
+    private ExtensionBatcher batcher;
+
+    private static ExpiryRule touched(long ttl) {
+        return new ExpiryRule(Expiry.after(ttl), Expiry.after(ttl), Expiry.after(ttl));
+    }
+
+    /** Leaves an entry that was written 100 ms ago. */
+    private void open(int level) {
+        store.execute(new Command.SetLevel(level));
+        long cache = store.execute(new Command.CreateCache(new CacheDefinition(
+                        "c", touched(TTL), CacheDefinition.UNBOUNDED, CacheDefinition.UNBOUNDED, new TreeMap<>())))
+                .afterVersion();
+        CacheStore failing = (CacheStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {CacheStore.class},
+                (proxy, method, arguments) -> method.getName().equals("submit") && !failures.isEmpty()
+                        ? CompletableFuture.failedFuture(failures.remove())
+                        : method.invoke(store, arguments));
+        client = new CacheClient(failing, cache, "c", ReadLevel.LINEARIZABLE, null, () -> {});
+        batcher = new ExtensionBatcher(client, expiry, background::add, () -> millis * 1_000_000);
+        batcher.checkLevel();
+        runNextTask();
+        client.write(KEY, Condition.ANY, new Mutation.Put(KEY, Expiry.BY_RULE));
+        millis += 100;
+    }
+
+    private void runNextTask() {
+        await().until(() -> !background.isEmpty());
+        background.remove().run();
+    }
+
+    private boolean read(Bytes key) {
+        Entry entry = client.get(KEY, null);
+        return batcher.offer(key, entry.version(), entry.expiresAtMillis());
+    }
+
+    private long ttl() {
+        return client.get(KEY, null).expiresAtMillis() - millis;
+    }
+
+    @Test
+    void aRetriedExtensionCountsFromTheRead() {
+        open(FeatureLevel.DEFERRED_ACCESS);
+        assertThat(read(KEY)).isTrue();
+        failures.add(new StoreUnavailableException("down"));
+        runNextTask();
+        assertThat(ttl()).isEqualTo(TTL - 100);
+        millis += 500;
+        runNextTask();
+        assertThat(ttl()).isBetween(TTL - 500, TTL - 499);
+        assertThat(batcher.pending(KEY)).isNull();
+    }
+
+    @Test
+    void closingExtendsALockedKey() {
+        open(FeatureLevel.DEFERRED_ACCESS);
+        assertThat(read(KEY)).isTrue();
+        client.lock(KEY);
+        assertThat(batcher.close()).isCompleted();
+        assertThat(ttl()).isEqualTo(TTL);
+        assertThat(client.tryLock(KEY, 1).held()).isFalse();
+    }
+
+    @Test
+    void aNewerValueKeepsItsOwnTtl() {
+        open(FeatureLevel.DEFERRED_ACCESS);
+        assertThat(read(KEY)).isTrue();
+        client.write(KEY, Condition.ANY, new Mutation.Put(KEY, Expiry.after(TTL - 50)));
+        runNextTask();
+        assertThat(ttl()).isEqualTo(TTL - 50);
+    }
+
+    @Test
+    void anExpiredEntryIsNotRevived() {
+        open(FeatureLevel.DEFERRED_ACCESS);
+        assertThat(read(KEY)).isTrue();
+        millis += TTL - 50;
+        runNextTask();
+        assertThat(client.get(KEY, null)).isNull();
+    }
+
+    @Test
+    void anAmendedTtlApplies() {
+        open(FeatureLevel.DEFERRED_ACCESS);
+        expiry.overrideWith(touched(2 * TTL));
+        assertThat(read(KEY)).isTrue();
+        runNextTask();
+        assertThat(ttl()).isEqualTo(2 * TTL);
+    }
+
+    @Test
+    void aReaderThatMayNotStateATtlExtendsByTheFirstRule() {
+        open(FeatureLevel.DEFERRED_ACCESS);
+        expiry.overrideWith(touched(2 * TTL));
+        assertThat(read(KEY)).isTrue();
+        failures.add(new RequestRejectedException(RequestRejectedException.Reason.FORBIDDEN, "read only"));
+        runNextTask();
+        runNextTask();
+        assertThat(ttl()).isEqualTo(TTL);
+    }
+
+    @Test
+    void pendingReadsAreBounded() {
+        open(FeatureLevel.DEFERRED_ACCESS);
+        assertThat(IntStream.range(0, 1_000)
+                        .filter(i -> read(Bytes.wrap(
+                                ByteBuffer.allocate(16 << 10).putInt(i).array())))
+                        .count())
+                .isBetween(500L, 512L);
+        runNextTask();
+        assertThat(read(KEY)).isTrue();
+    }
+
+    @Test
+    void aLowerLevelTouchesAtOnceUntilItIsRaised() {
+        open(FeatureLevel.GUARDED_LOADS);
+        assertThat(read(KEY)).isFalse();
+        Entry entry = client.get(KEY, null);
+        new AccessExpiry(client, expiry, task -> {}).record(KEY, entry.version(), entry.expiresAtMillis());
+        assertThat(ttl()).isEqualTo(TTL);
+
+        store.execute(new Command.SetLevel(FeatureLevel.DEFERRED_ACCESS));
+        millis += 60_000;
+        client.write(KEY, Condition.ANY, new Mutation.Put(KEY, Expiry.BY_RULE));
+        assertThat(read(KEY)).isFalse();
+        runNextTask();
+        assertThat(read(KEY)).isTrue();
+    }
+}
