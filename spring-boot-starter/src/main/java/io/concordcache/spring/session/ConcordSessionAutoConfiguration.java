@@ -73,7 +73,7 @@ public class ConcordSessionAutoConfiguration {
         ConcordSessionRepository repository = new ConcordSessionRepository(
                 manager::store,
                 new AttributeCodec(mode, allowed, manager.getClassLoader(), maxDepth),
-                SessionSettings.of(environment, known),
+                SessionSettings.of(environment, manager.settings()),
                 manager.getClassLoader(),
                 publisher);
         repository.setDefaultMaxInactiveInterval(timeout(environment));

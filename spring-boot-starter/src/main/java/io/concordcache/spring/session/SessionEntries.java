@@ -193,7 +193,7 @@ final class SessionEntries implements AutoCloseable {
 
     // Keys
 
-    private static Bytes bytes(String key) {
+    static Bytes bytes(String key) {
         return Bytes.wrap(KEYS.marshal(key));
     }
 
@@ -219,7 +219,10 @@ final class SessionEntries implements AutoCloseable {
         List<Bytes> bytes = keys.stream().map(SessionEntries::bytes).toList();
         return call(
                 this::lookUp,
-                now -> store().getAll(now.cacheId, bytes, ReadLevel.LINEARIZABLE),
+                now -> {
+                    List<@Nullable Entry> near = now.reader.getAll(bytes, ReadLevel.LINEARIZABLE);
+                    return near != null ? near : store().getAll(now.cacheId, bytes, ReadLevel.LINEARIZABLE);
+                },
                 Collections.<@Nullable Entry>nCopies(keys.size(), null));
     }
 
@@ -292,12 +295,18 @@ final class SessionEntries implements AutoCloseable {
         }
     }
 
-    /** Does not block, and does not report a failure. */
+    /**
+     * Does not block, and does not report a failure. A client then refills its near cache, so that the next request need not wait for a
+     * read.
+     */
     void send(Write write) {
         Opened now = opened;
         try {
             if (now != null) {
-                var unused = store().submit(write.of(now.cacheId));
+                Command.Write command = write.of(now.cacheId);
+                var unused = store().submit(command).thenRun(() -> {
+                    var unusedRead = now.reader.getAllAsync(List.of(command.key()), ReadLevel.LINEARIZABLE);
+                });
             }
         } catch (StoreException e) {
             LOG.debug("A session was not renewed: {}", e.getMessage());

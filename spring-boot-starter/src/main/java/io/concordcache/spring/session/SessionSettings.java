@@ -24,7 +24,7 @@ record SessionSettings(
     private static final Pattern VALID_NAMESPACE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
     /**
-     * @param settings null if the application has its own cache manager
+     * @param settings null for no near cache
      * @throws ConfigurationException if the namespace is invalid
      */
     static SessionSettings of(PropertyResolver properties, @Nullable ConcordSettings settings) {

@@ -2,12 +2,15 @@ package io.concordcache.spring.session;
 
 import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.NearBounds;
+import java.time.Duration;
 import java.util.List;
 import org.springframework.context.ApplicationEventPublisher;
 
 /** Repositories with default settings for tests. */
 final class Repositories {
-    static final SessionSettings DEFAULTS = new SessionSettings(SessionSettings.DEFAULT_CACHE, "shop", null);
+    static final SessionSettings DEFAULTS =
+            new SessionSettings(SessionSettings.DEFAULT_CACHE, "shop", new NearBounds(1_000, Duration.ofSeconds(1)));
 
     private Repositories() {}
 
