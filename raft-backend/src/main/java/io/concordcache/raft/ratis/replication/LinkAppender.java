@@ -60,6 +60,12 @@ public final class LinkAppender extends LogAppenderBase {
     /** The connection is abandoned if a reply takes longer. For large requests see {@link AdaptiveTimeout}. */
     private static final long REPLY_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
+    /**
+     * The reply timeout while the follower replies to heartbeats on the same connection, so that only its disk is slow. A
+     * resend would include newer entries and wait for another fsync, so under constant writes none would be acknowledged.
+     */
+    private static final long SLOW_REPLY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     /** The maximum number of entries that are held back for batching. */
     private static final long MAX_BATCHED_ENTRIES = 512;
 
@@ -91,6 +97,7 @@ public final class LinkAppender extends LogAppenderBase {
     /** When the oldest request in flight became the oldest. Later requests queue behind it. */
     private long oldestSince;
 
+    private long repliedAt = System.nanoTime();
     private long lastCallId;
     private int failures;
     private final AdaptiveTimeout replyTimeout = new AdaptiveTimeout(REPLY_TIMEOUT_NANOS);
@@ -433,7 +440,12 @@ public final class LinkAppender extends LogAppenderBase {
         try {
             InFlightRequest oldest = outstanding.isEmpty() ? null : outstanding.get(oldest());
             long toleratedPause = ElectionTimeout.toleratedPauseNanos(getServer());
-            if (oldest != null && now - oldestSince > Math.max(replyTimeout.nanos(oldest.bytes), toleratedPause)) {
+            if (oldest == null) {
+                return;
+            }
+            long timeout = Math.max(replyTimeout.nanos(oldest.bytes), toleratedPause);
+            long waited = now - oldestSince;
+            if (waited > timeout && (now - repliedAt > timeout || waited > SLOW_REPLY_TIMEOUT_NANOS)) {
                 replyTimeout.onTimeout(oldest.bytes);
                 to.abort();
             }
@@ -472,8 +484,9 @@ public final class LinkAppender extends LogAppenderBase {
             boolean isOldest = !outstanding.isEmpty() && callId == oldest();
             InFlightRequest sent = outstanding.remove(callId);
             if (sent != null) {
+                long now = System.nanoTime();
+                repliedAt = now;
                 if (isOldest) {
-                    long now = System.nanoTime();
                     replyTimeout.onResponse(sent.bytes, now - oldestSince);
                     oldestSince = now;
                 }
