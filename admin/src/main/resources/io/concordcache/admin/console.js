@@ -287,8 +287,14 @@ function memberRow(member) {
     element('td', member.id), element('td', member.address, 'wide'), element('td', member.role, 'role-' + member.role),
     element('td', count(member.term < 0 ? null : member.term), 'number wide'), element('td', count(member.appliedIndex), 'number'),
     element('td', count(member.lastIndex), 'number wide'), element('td', count(member.entries), 'number'), memoryCell(member.memory),
-    element('td', count(member.clients), 'number wide'), element('td', count(member.copies), 'number wide'),
-    element('td', count(member.awaitedDrops), 'number wide'), element('td', member.problem, 'problem'), actions);
+    element('td', member.problem || member.warning, 'problem'), actions);
+}
+
+function clientRow(member) {
+  const cells = (figures, style) => figures.map(figure => element('td', count(figure), style));
+  return row(
+    element('td', member.id), ...cells([member.connectedClients, member.localHits, member.remoteReads, member.lapsedLeases], 'number'),
+    ...cells([member.clients, member.copies, member.awaitedDrops], 'number wide'));
 }
 
 function shardRow(shard) {
@@ -627,6 +633,7 @@ async function look() {
   $('cluster').textContent = status.cluster + (status.self ? ' at ' + status.self : '');
   document.title = 'Concord ' + status.cluster;
   fill($('member-rows'), status.members, memberRow);
+  fill($('client-rows'), status.members, clientRow);
   const wrong = condition(health, status.members, status.memoryWarning);
   $('state').classList.toggle('warn', health.healthy);
   banner($('state'), wrong);

@@ -83,7 +83,15 @@ class AdminIT {
         assertThat(member.get("role").getAsString()).isEqualTo("leader");
         assertThat(member.get("appliedIndex").getAsLong()).isPositive();
         assertThat(member.get("snapshotIndex").isJsonNull()).isTrue();
-        for (String count : List.of("clients", "copies", "drops", "awaitedDrops")) {
+        for (String count : List.of(
+                "clients",
+                "copies",
+                "drops",
+                "awaitedDrops",
+                "connectedClients",
+                "localHits",
+                "remoteReads",
+                "lapsedLeases")) {
             assertThat(member.get(count).getAsLong()).as(count).isZero();
         }
         JsonObject described = json(port.get("/openapi.json"));

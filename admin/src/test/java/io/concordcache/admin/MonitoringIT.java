@@ -111,6 +111,7 @@ class MonitoringIT {
     void theManualListsAllConcordMetrics() throws Exception {
         String manual = Files.readString(DOCS.resolve("admin.md"));
         Set<String> names = named(manual).stream()
+                .filter(name -> !name.startsWith("concord_near_")) // only clients have these
                 .filter(name -> name.startsWith("concord_"))
                 .collect(Collectors.toCollection(TreeSet::new));
         Set<String> all = scraped.stream()

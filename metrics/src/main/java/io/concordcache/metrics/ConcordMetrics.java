@@ -176,6 +176,8 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             }
             if (member != null) {
                 bindMember();
+            } else {
+                bindClientReads("concord.near", "this client");
             }
             own.addAll(MemoryMeters.register(store.memory(), member != null, tags, registry));
             observing = store.observe(new LatencyRecorder(
@@ -308,6 +310,13 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                     tags,
                     () -> member(MemberMetrics::barriers)));
             memberGauge("concord.read.waiting", "Reads waiting for a quorum", null, MemberMetrics::readers);
+            own.add(gauge(
+                    "concord.client.connections",
+                    "Clients connected to this member, idle ones included",
+                    null,
+                    tags,
+                    () -> sample().metrics.clientActivity().connected()));
+            bindClientReads("concord.client", "this member's clients");
             memberGauge(
                     "concord.client.leases",
                     "Clients that hold a read lease from this member",
@@ -331,6 +340,25 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             memberGauge("concord.log.size", "Size of the Raft log on disk", "bytes", MemberMetrics::logBytes);
             memberGauge(
                     "concord.snapshot.size", "Size of the snapshots on disk", "bytes", MemberMetrics::snapshotBytes);
+        }
+
+        /** A client's names differ from a member's, so that a sum over all processes counts no read twice. */
+        private void bindClientReads(String prefix, String who) {
+            own.add(counter(
+                    prefix + ".local.hits",
+                    "Keys that " + who + " read from a near cache",
+                    tags,
+                    () -> sample().metrics.clientActivity().localHits()));
+            own.add(counter(
+                    prefix + ".remote.reads",
+                    "Keys that " + who + " read over the network",
+                    tags,
+                    () -> sample().metrics.clientActivity().remoteReads()));
+            own.add(counter(
+                    prefix + ".lapsed.leases",
+                    "Read leases of " + who + " that expired or were lost",
+                    tags,
+                    () -> sample().metrics.clientActivity().lapsedLeases()));
         }
 
         private static double seconds(long millis) {

@@ -266,6 +266,14 @@ class ConcordMetricsTest {
         try (LocalStore client = new LocalStore(System::currentTimeMillis);
                 ConcordMetrics ofClient = new ConcordMetrics(client)) {
             ofClient.bindTo(registry);
+            for (String name : List.of("local.hits", "remote.reads", "lapsed.leases")) {
+                assertThat(registry.get("concord.near." + name)
+                                .tag("member", "client")
+                                .functionCounters())
+                        .hasSize(1);
+                assertThat(registry.get("concord.client." + name).functionCounters())
+                        .hasSize(1);
+            }
             assertThat(registry.get("concord.commit.commands").functionCounters())
                     .extracting(counter -> counter.getId().getTags().stream()
                             .map(Tag::toString)

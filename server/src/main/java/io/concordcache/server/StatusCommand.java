@@ -10,7 +10,6 @@ import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
-import io.concordcache.raft.store.StoreMetrics.LeasedClients;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,8 +23,8 @@ import picocli.CommandLine.Command;
         description = {
             "Shows the leader and the progress of each member. Works without a quorum; exits with 1 if there is no leader.",
             "On the home shard's servers it shows all shards, and exits with 1 if any has no leader.",
-            "clients: clients with a read lease from the member; copies: keys that their near caches may hold;"
-                    + " drops: invalidations sent; awaited: unacknowledged invalidations, which delay writes.",
+            "The second table shows each member's clients. Local hits came from their near caches, remote reads from the"
+                    + " member. Unacknowledged invalidations delay writes.",
             "memory: estimated heap use and the budget, memory.max; data: the replicated data and its limit."
         },
         footerHeading = "%nExamples:%n",
@@ -34,18 +33,20 @@ final class StatusCommand extends SingleServerCommand {
     /**
      * The status of one Raft group.
      *
+     * @param clients the rows of the second table
      * @param summary the fields that its members share
      * @param error why it cannot serve; null if it has a leader
      */
     private record Report(
             List<Map<String, @Nullable Object>> members,
+            List<Map<String, @Nullable Object>> clients,
             Map<String, @Nullable Object> summary,
             @Nullable String error) {
 
         Report of(Topology.Shard shard) {
             Map<String, @Nullable Object> named = RecordPrinter.row("shard", shard.name());
             named.putAll(summary);
-            return new Report(members, named, error == null ? null : "shard '" + shard.name() + "': " + error);
+            return new Report(members, clients, named, error == null ? null : "shard '" + shard.name() + "': " + error);
         }
     }
 
@@ -94,13 +95,14 @@ final class StatusCommand extends SingleServerCommand {
             List<Map<String, @Nullable Object>> rows = servers.stream()
                     .map(server -> RecordPrinter.row("address", server.address(), "role", "unreachable"))
                     .toList();
-            return new Report(rows, RecordPrinter.row(), String.valueOf(e.getMessage()));
+            return new Report(rows, List.of(), RecordPrinter.row(), String.valueOf(e.getMessage()));
         }
     }
 
     private Report report(AdminClient server, ClusterStatus status) {
         return new Report(
                 status.members().stream().map(this::row).toList(),
+                status.members().stream().map(ClientColumns::table).toList(),
                 RecordPrinter.row(
                         "cluster-id", status.id(),
                         "feature-level", featureLevel(status, target.output()),
@@ -113,7 +115,6 @@ final class StatusCommand extends SingleServerCommand {
     }
 
     private Map<String, @Nullable Object> row(MemberStatus member) {
-        LeasedClients clients = member.clients();
         Map<String, @Nullable Object> row = RecordPrinter.row(
                 "member", member.member().name(),
                 "address", member.member().address(),
@@ -123,14 +124,16 @@ final class StatusCommand extends SingleServerCommand {
                 "applied", member.appliedIndex(),
                 "snapshot", member.snapshotIndex() < 0 ? null : member.snapshotIndex(),
                 "caches", member.caches(),
-                "entries", member.entries(),
-                "clients", clients == null ? null : clients.leases(),
-                "copies", clients == null ? null : clients.copies(),
-                "drops", clients == null ? null : clients.drops(),
-                "awaited", clients == null ? null : clients.waiting());
-        row.putAll(
-                target.output().isJson() ? MemoryColumns.json(member.memory()) : MemoryColumns.table(member.memory()));
-        row.put("problem", member.problem());
+                "entries", member.entries());
+        if (target.output().isJson()) {
+            row.putAll(ClientColumns.json(member));
+            row.putAll(MemoryColumns.json(member.memory()));
+            row.put("warning", member.warning());
+            row.put("problem", member.problem());
+        } else {
+            row.putAll(MemoryColumns.table(member.memory()));
+            row.put("problem", member.problem() == null ? member.warning() : member.problem());
+        }
         return row;
     }
 
@@ -147,7 +150,10 @@ final class StatusCommand extends SingleServerCommand {
             if (i > 0) {
                 output.printBlankLine();
             }
-            output.printRecords(reports.get(i).members, "no members", reports.get(i).summary);
+            Report report = reports.get(i);
+            output.printRecords(report.members, "no members");
+            output.printBlankLine();
+            output.printRecords(report.clients, "clients unknown", report.summary);
         }
     }
 

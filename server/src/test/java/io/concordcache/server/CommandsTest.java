@@ -76,13 +76,14 @@ class CommandsTest {
         assertThat(run("status")).isZero();
         assertThat(out()).containsPattern("MEMBER +ADDRESS +ROLE").containsPattern("one +127.0.0.1:\\d+ +leader");
         assertThat(out())
-                .containsPattern(
-                        "ENTRIES +CLIENTS +COPIES +DROPS +AWAITED +MEMORY +DATA +PROBLEM\n.* 0 +0 +0 +0 +0( +[\\d.]+/[\\d.]+MB){2} +-\n")
+                .containsPattern("ENTRIES +MEMORY +DATA +PROBLEM\n.* 0( +[\\d.]+/[\\d.]+MB){2} +-\n")
+                .containsPattern("CONNECTED-CLIENTS +LOCAL-HITS +REMOTE-READS +LAPSED-LEASES .*\none( +\\d+){8}\n")
                 .containsPattern("memory-warning +-\n");
         assertThat(run("status --output json")).isZero();
         assertThat(out())
                 .contains("\"clients\": 0, \"copies\": 0, \"drops\": 0, \"awaited\": 0")
                 .containsPattern("\"memory-max-bytes\": \\d+")
+                .contains("\"local-hits\": 0", "\"warning\": null")
                 .contains("\"memory-warning\": null");
         assertThat(run("members list --output json")).isZero();
         assertThat(out()).contains("{\"member\": \"one\", \"address\": \"" + member.address() + "\", \"leads\": true}");

@@ -79,16 +79,16 @@ class ConsoleIT extends ConsoleFixture {
     void showsClientNearCaches() {
         long id = cache("held", 1);
         signIn("boss-token");
-        Locator served = row("member-rows", members.get(1).address());
+        Locator served = page.locator("#client-rows tr").nth(1);
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", List.of(members.get(1))));
                 EntryReader reader = client.reader(id, new NearBounds(10, Duration.ofSeconds(1)))) {
             page.waitForCondition(() -> {
                 var unused = reader.get(EntryText.key(EntryText.KeyType.STRING, "held-0"), ReadLevel.LINEARIZABLE);
-                return Stream.of("Clients", "Copies", "Awaited")
+                return Stream.of("Connected clients", "Active leases", "Cached keys", "Unacknowledged invalidations")
                         .map(head ->
-                                served.locator("td[data-label=" + head + "]").textContent())
+                                served.locator("td[data-label='" + head + "']").textContent())
                         .toList()
-                        .equals(List.of("1", "1", "0"));
+                        .equals(List.of("1", "1", "1", "0"));
             });
         }
     }

@@ -43,7 +43,15 @@ final class ClientAdmin implements ClusterAdmin {
 
     @Override
     public ClusterStatus status(Duration timeout) {
-        if (servers.send(new Request.Status(true), timeout) instanceof Response.Status status) {
+        try {
+            return status(new Request.Status(true, true), timeout);
+        } catch (RequestRejectedException e) {
+            return status(new Request.Status(true), timeout); // an older member; any other rejection is repeated
+        }
+    }
+
+    private ClusterStatus status(Request request, Duration timeout) {
+        if (servers.send(request, timeout) instanceof Response.Status status) {
             return status.status();
         }
         throw new StoreUnavailableException("a member sent an unexpected response");

@@ -40,9 +40,11 @@ import io.concordcache.raft.store.Observers;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreMetrics;
+import io.concordcache.raft.store.StoreMetrics.ClientActivity;
 import io.concordcache.raft.store.StoreObserver;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Succession;
@@ -61,6 +63,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -110,6 +113,10 @@ public final class ClientStore implements CacheStore {
     private final boolean ownsMemory;
     private final CacheUses uses = new CacheUses();
     private final ClientCounters counters = new ClientCounters();
+
+    /** Includes the counters of this client's shards, also of removed ones, so that the totals never decrease. */
+    private final List<ClientCounters> allCounters = new CopyOnWriteArrayList<>(List.of(counters));
+
     private final ClusterAdmin admin;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final LifecycleLogger log = new LifecycleLogger(System::nanoTime);
@@ -142,7 +149,7 @@ public final class ClientStore implements CacheStore {
      * @throws StartException as {@link #connect}
      */
     public ClientStore connectShard(String shard, List<Member> shardServers) {
-        return connect(
+        ClientStore store = connect(
                 new ClientSettings(
                         settings.clusterName(),
                         shardServers,
@@ -153,6 +160,8 @@ public final class ClientStore implements CacheStore {
                         settings.readLease()),
                 shard,
                 this);
+        allCounters.add(store.counters);
+        return store;
     }
 
     private static ClientStore connect(ClientSettings settings, @Nullable String shard, @Nullable ClientStore home) {
@@ -629,7 +638,12 @@ public final class ClientStore implements CacheStore {
     public StoreMetrics metrics() {
         List<StoreMetrics.CacheMetrics> caches = new ArrayList<>();
         uses.now().forEach((name, use) -> caches.add(new StoreMetrics.CacheMetrics(name, null, use)));
-        return new StoreMetrics(null, commit.metrics(), caches);
+        ClientActivity activity = new ClientActivity(
+                0,
+                allCounters.stream().mapToLong(ClientCounters::localHits).sum(),
+                allCounters.stream().mapToLong(ClientCounters::remoteReads).sum(),
+                allCounters.stream().mapToLong(ClientCounters::lapsedLeases).sum());
+        return new StoreMetrics(null, commit.metrics(), caches, ShardMetrics.NONE, activity);
     }
 
     @Override

@@ -268,7 +268,8 @@ final class MemberComponents {
                 snapshots,
                 clients,
                 levels,
-                budgets);
+                budgets,
+                statusReporter);
         levelReconciler = new FeatureLevelReconciler(settings.featureLevel(), replica::level, admin::raiseLevel);
         gracefulShutdown = new GracefulShutdown(cluster, admin, monitor.prober(), hasDisk);
         RequestAuthorizer authorizer = new RequestAuthorizer(access, memberCheck, replica, consistency);
@@ -287,6 +288,7 @@ final class MemberComponents {
                                 snapshots,
                                 () -> Files.isDirectory(groupDirectory())),
                         (request, caller) -> handleSettingsRequest(request),
+                        (request, caller) -> request instanceof Request.Activity ? statusReporter.activity() : null,
                         new ReadHandler(replica, consistency, reads, meters, evictor, leases)),
                 admin,
                 new ReplyBuffers(buffers.account(), settings.limits().valueBytes()));

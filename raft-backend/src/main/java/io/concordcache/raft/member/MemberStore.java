@@ -332,7 +332,8 @@ public final class MemberStore implements CacheStore {
                 memberMetrics(),
                 commitMetrics(),
                 latest().meters.caches(latest().replica.state()),
-                latest().meters.sharding(latest().replica.state()));
+                latest().meters.sharding(latest().replica.state()),
+                latest().statusReporter.activity().clients());
     }
 
     @Override

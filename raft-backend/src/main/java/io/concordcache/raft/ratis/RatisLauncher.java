@@ -77,10 +77,7 @@ public final class RatisLauncher {
                 (builder, types) -> threads.serve(streams.customize(builder, types)
                         .channelFactory(() -> new SharedPort(
                                 links, tls != null, settings.security().limits()))));
-        Closeable port = () -> {
-            links.close();
-            threads.close();
-        };
+        Closeable port = new MemberPort(links, threads);
         RaftGroup known = StartupChecks.hasGroup(directory, groupId) ? RatisMember.group(groupId, initial) : null;
         try {
             return start(

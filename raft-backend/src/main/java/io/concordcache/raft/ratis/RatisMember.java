@@ -94,6 +94,11 @@ public final class RatisMember implements AutoCloseable {
                 new GroupMembership(server, groupId, stateMachine, () -> division, clientId, callId::incrementAndGet);
     }
 
+    /** Returns the number of clients with a connection to this member; a single node has none. */
+    public long connectedClients() {
+        return links instanceof MemberPort port ? port.links().connectedClients() : 0;
+    }
+
     public static RaftGroupId groupId(String clusterName) {
         return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(("concord:" + clusterName).getBytes(StandardCharsets.UTF_8)));
     }

@@ -1,6 +1,7 @@
 package io.concordcache.raft.store;
 
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.store.StoreMetrics.ClientActivity;
 import io.concordcache.raft.store.StoreMetrics.LeasedClients;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -105,6 +106,9 @@ public record ClusterStatus(
      * @param clients the clients that hold a read lease from it; null if unknown, as for a member of an older release
      * @param memory its heap use against its budget; null if it did not respond, or if it or the responding member runs
      *     release 0.2.0 or older
+     * @param activity its clients' activity; null if it did not respond, or if it or the responding member runs release
+     *     0.3.0 or older
+     * @param warning why it performs poorly, and the remedy; null if no reason is known. It may still be healthy
      */
     public record MemberStatus(
             Member member,
@@ -117,7 +121,38 @@ public record ClusterStatus(
             long entries,
             @Nullable String problem,
             @Nullable LeasedClients clients,
-            @Nullable MemoryUse memory) {
+            @Nullable MemoryUse memory,
+            @Nullable ClientActivity activity,
+            @Nullable String warning) {
+
+        /** Creates a status with unknown client activity. */
+        public MemberStatus(
+                Member member,
+                Role role,
+                long term,
+                long lastIndex,
+                long appliedIndex,
+                long snapshotIndex,
+                int caches,
+                long entries,
+                @Nullable String problem,
+                @Nullable LeasedClients clients,
+                @Nullable MemoryUse memory) {
+            this(
+                    member,
+                    role,
+                    term,
+                    lastIndex,
+                    appliedIndex,
+                    snapshotIndex,
+                    caches,
+                    entries,
+                    problem,
+                    clients,
+                    memory,
+                    null,
+                    null);
+        }
 
         /** Creates a status with unknown memory use. */
         public MemberStatus(
@@ -161,7 +196,9 @@ public record ClusterStatus(
                     entries,
                     problem,
                     known,
-                    memory);
+                    memory,
+                    activity,
+                    warning);
         }
 
         /** Returns a copy with the given memory use; null means unknown. */
@@ -177,7 +214,27 @@ public record ClusterStatus(
                     entries,
                     problem,
                     clients,
-                    known);
+                    known,
+                    activity,
+                    warning);
+        }
+
+        /** Returns a copy with the given client activity and warning. */
+        public MemberStatus withActivity(@Nullable ClientActivity known, @Nullable String reason) {
+            return new MemberStatus(
+                    member,
+                    role,
+                    term,
+                    lastIndex,
+                    appliedIndex,
+                    snapshotIndex,
+                    caches,
+                    entries,
+                    problem,
+                    clients,
+                    memory,
+                    known,
+                    reason);
         }
 
         /** Returns the status of a learner that did not respond. */

@@ -11,15 +11,26 @@ import org.jspecify.annotations.Nullable;
  * @param member the member in this JVM, null for a client
  * @param caches sorted by name; of a partitioned cache, a member counts only its shard's partition
  * @param sharding the member's part in a sharded cluster
+ * @param clientActivity of a client, its own on all shards; of a member, the total of its clients
  */
 public record StoreMetrics(
-        @Nullable MemberMetrics member, CommitMetrics commit, List<CacheMetrics> caches, ShardMetrics sharding) {
+        @Nullable MemberMetrics member,
+        CommitMetrics commit,
+        List<CacheMetrics> caches,
+        ShardMetrics sharding,
+        ClientActivity clientActivity) {
 
     /** The metrics of a store that collects none. */
     public static final StoreMetrics NONE = new StoreMetrics(null, new CommitMetrics(0, 0, 0), List.of());
 
     public StoreMetrics {
         caches = List.copyOf(caches);
+    }
+
+    /** Creates metrics without client activity. */
+    public StoreMetrics(
+            @Nullable MemberMetrics member, CommitMetrics commit, List<CacheMetrics> caches, ShardMetrics sharding) {
+        this(member, commit, caches, sharding, ClientActivity.NONE);
     }
 
     /** Creates the metrics of a store that is no member of a shard. */
@@ -127,6 +138,18 @@ public record StoreMetrics(
      */
     public record LeasedClients(long leases, long copies, long drops, long waiting) {
         public static final LeasedClients NONE = new LeasedClients(0, 0, 0, 0);
+    }
+
+    /**
+     * How clients' reads were served. Clients report their local hits to a member when they renew their lease.
+     *
+     * @param connected the number of clients with a connection to the member, idle ones included; 0 on a client
+     * @param localHits the number of keys that a near cache served
+     * @param remoteReads the number of keys for which a read waited for a member
+     * @param lapsedLeases the number of leases that expired or were lost
+     */
+    public record ClientActivity(long connected, long localHits, long remoteReads, long lapsedLeases) {
+        public static final ClientActivity NONE = new ClientActivity(0, 0, 0, 0);
     }
 
     /**

@@ -313,8 +313,14 @@ public sealed interface Request {
      * Requests the status of the whole cluster.
      *
      * @param wantsClients as in {@link Probe}
+     * @param wantsActivity whether it may also include client activity and warnings; releases up to 0.3.0 reject this
      */
-    record Status(boolean wantsClients) implements Request {
+    record Status(boolean wantsClients, boolean wantsActivity) implements Request {
+        /** Creates a request whose response omits client activity. */
+        public Status(boolean wantsClients) {
+            this(wantsClients, false);
+        }
+
         /** Creates a request whose response omits clients. */
         public Status() {
             this(false);
@@ -322,7 +328,7 @@ public sealed interface Request {
 
         @Override
         public @Nullable Request legacyForm() {
-            return wantsClients ? new Status() : null;
+            return wantsClients && !wantsActivity ? new Status() : null;
         }
 
         @Override
@@ -363,6 +369,14 @@ public sealed interface Request {
 
     /** Requests a member's memory use, as a {@link Response.Memory}. */
     record Memory() implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+        }
+    }
+
+    /** Requests a member's {@link Response.Activity}, for the status. */
+    record Activity() implements Request {
         @Override
         public void needs(Needs needs) {
             needs.anyRole();

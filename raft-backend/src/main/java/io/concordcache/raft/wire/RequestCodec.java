@@ -67,7 +67,9 @@ public final class RequestCodec {
         EXPORT,
         RESUMABLE_LEASE,
         CONDITIONAL_READ,
-        APPEND_AND_READ
+        APPEND_AND_READ,
+        ACTIVITY,
+        STATUS_WITH_ACTIVITY
     }
 
     private RequestCodec() {}
@@ -155,6 +157,10 @@ public final class RequestCodec {
         } else if (request instanceof Request.Subscribe subscribe) {
             EnumCodec.write(out, RequestTag.SUBSCRIBE);
             out.writeLong(subscribe.cacheId());
+        } else if (request instanceof Request.Activity) {
+            EnumCodec.write(out, RequestTag.ACTIVITY);
+        } else if (request instanceof Request.Status status && status.wantsActivity()) {
+            EnumCodec.write(out, RequestTag.STATUS_WITH_ACTIVITY);
         } else if (request instanceof Request.Status status) {
             EnumCodec.write(out, status.wantsClients() ? RequestTag.STATUS_WITH_CLIENTS : RequestTag.STATUS);
         } else if (request instanceof Request.AddMember add) {
@@ -283,6 +289,8 @@ public final class RequestCodec {
             case SUBSCRIBE -> new Request.Subscribe(in.readLong());
             case STATUS -> new Request.Status();
             case STATUS_WITH_CLIENTS -> new Request.Status(true);
+            case STATUS_WITH_ACTIVITY -> new Request.Status(true, true);
+            case ACTIVITY -> new Request.Activity();
             case ADD_MEMBER -> new Request.AddMember(readMember(in));
             case REMOVE_MEMBER -> new Request.RemoveMember(in.readString());
             case REPLACE_VOTER -> new Request.ReplaceVoter(in.readString());

@@ -15,9 +15,12 @@ import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryUse;
+import io.concordcache.raft.store.StoreMetrics.ClientActivity;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -321,6 +324,17 @@ public sealed interface Response {
 
     /** The responding member's memory use and limits. */
     record Memory(MemoryUse use, DataBounds bounds) implements Response {}
+
+    /**
+     * The activity of the responding member's clients.
+     *
+     * @param slowFollowers from the leader: the delay in milliseconds of each follower that gets no read lease, by id
+     */
+    record Activity(ClientActivity clients, Map<String, Long> slowFollowers) implements Response {
+        public Activity {
+            slowFollowers = Collections.unmodifiableMap(new TreeMap<>(slowFollowers));
+        }
+    }
 
     /** The definition that the responding member's settings give a cache. */
     record ServerDefinition(CacheDefinition definition) implements Response {}

@@ -70,7 +70,9 @@ public final class ResponseCodec {
         SHARD,
         EXPORTED,
         CONDITIONAL_ENTRIES,
-        APPENDED_AND_READ
+        APPENDED_AND_READ,
+        ACTIVITY,
+        STATUS_WITH_ACTIVITY
     }
 
     private ResponseCodec() {}
@@ -186,6 +188,10 @@ public final class ResponseCodec {
             out.writeVarLong(changes.index());
             out.writeLong(changes.nowMillis());
         } else if (response instanceof Response.Status status) {
+            if (ActivityCodec.isInStatus(status.status())) {
+                EnumCodec.write(out, ResponseTag.STATUS_WITH_ACTIVITY);
+                ActivityCodec.writePrefix(out, status.status());
+            }
             writeMemoryOfMembers(out, status.status().members());
             String id = status.status().id();
             if (status.status().featureLevel() != FeatureLevel.INITIAL) {
@@ -205,6 +211,9 @@ public final class ResponseCodec {
                     out,
                     status.status().members(),
                     tells ? ResponseCodec::writeStatusWithClients : ResponseCodec::writeStatus);
+        } else if (response instanceof Response.Activity activity) {
+            EnumCodec.write(out, ResponseTag.ACTIVITY);
+            ActivityCodec.write(out, activity);
         } else if (response instanceof Response.Memory memory) {
             EnumCodec.write(out, ResponseTag.MEMORY);
             writeMemory(out, memory.use());
@@ -301,6 +310,12 @@ public final class ResponseCodec {
                         in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readBytes(), in.readBytes());
             case STATUS, STATUS_WITH_CLIENTS, STATUS_WITH_ID, STATUS_WITH_LEVEL -> readCluster(in, tag);
             case STATUS_WITH_MEMORY -> readClusterWithMemory(in);
+            case STATUS_WITH_ACTIVITY ->
+                ActivityCodec.readPrefixed(in, () -> {
+                    ResponseTag next = EnumCodec.read(in, ResponseTag.values(), "response");
+                    return next == ResponseTag.STATUS_WITH_MEMORY ? readClusterWithMemory(in) : readCluster(in, next);
+                });
+            case ACTIVITY -> ActivityCodec.read(in);
             case MEMORY ->
                 new Response.Memory(
                         readMemory(in), new DataBounds(in.readVarLong(), in.readVarLong(), in.readVarLong()));

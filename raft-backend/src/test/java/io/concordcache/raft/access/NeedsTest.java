@@ -151,6 +151,7 @@ class NeedsTest {
         all.put(new Request.Transfer("a"), List.of("cluster"));
         all.put(new Request.Forward(new LogEntry(0, new ClientId(1, 1), 1, 0, List.of(PUT))), List.of("WRITE 7"));
         all.put(new Request.Memory(), List.of("any"));
+        all.put(new Request.Activity(), List.of("any"));
         all.put(new Request.ServerDefinition("c"), List.of("any"));
         all.put(new Request.RaiseLevel(2), List.of("cluster"));
         all.put(new Request.Shard(), List.of("any"));

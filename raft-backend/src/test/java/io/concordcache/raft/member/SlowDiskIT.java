@@ -11,7 +11,10 @@ import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.ratis.link.LinkCompression;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.log.SlowDisk;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.Durability;
@@ -19,7 +22,10 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.wire.Request;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -63,9 +69,17 @@ class SlowDiskIT {
             put(follower, cache, "k", "old");
             long before = client.counters().requests().get("Append");
 
-            try (SlowDisk disk = new SlowDisk(cluster.directory("m1").getParent(), Duration.ofMillis(2300))) {
-                CompletableFuture.allOf(write(client, cache), write(follower, cache))
-                        .join();
+            try (SlowDisk disk = new SlowDisk(cluster.directory("m1").getParent(), Duration.ofMillis(2300));
+                    MemberChannels others =
+                            new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none())) {
+                CompletableFuture<?> writes = CompletableFuture.allOf(write(client, cache), write(follower, cache));
+                await().atMost(TIMEOUT).until(() -> {
+                    for (Member member : cluster.members()) { // new entries keep arriving
+                        var unused = others.call(member, new Request.Append(LogEntry.registration(0), ""), TIMEOUT);
+                    }
+                    return writes.isDone();
+                });
+                assertThat(writes).isCompleted();
             }
 
             assertThat(client.counters().requests()).containsEntry("Append", before + 1);
@@ -90,6 +104,13 @@ class SlowDiskIT {
                 await().atMost(TIMEOUT)
                         .during(MemberSettings.DEFAULT_READ_LEASE)
                         .until(() -> !isLeased.call());
+                assertThat(slow.admin().status().members())
+                        .filteredOn(member -> member.warning() != null)
+                        .singleElement()
+                        .satisfies(member -> {
+                            assertThat(member.member().name()).isEqualTo(id);
+                            assertThat(member.warning()).contains("slow", "no read lease");
+                        });
             }
 
             await().atMost(TIMEOUT).until(isLeased);

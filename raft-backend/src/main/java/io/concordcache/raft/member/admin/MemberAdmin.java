@@ -61,6 +61,7 @@ public final class MemberAdmin implements ClusterAdmin {
     private final QuorumRecovery recovery;
     private final FeatureLevelUpgrader levels;
     private final PeerDataLimits budgets;
+    private final MemberStatusReporter reporter;
 
     private record Addition(Member member, CompletableFuture<?> done) {}
 
@@ -76,7 +77,9 @@ public final class MemberAdmin implements ClusterAdmin {
             MemberSnapshots snapshots,
             ClientLeaseManager clients,
             FeatureLevelUpgrader levels,
-            PeerDataLimits budgets) {
+            PeerDataLimits budgets,
+            MemberStatusReporter reporter) {
+        this.reporter = reporter;
         this.budgets = budgets;
         this.levels = levels;
         this.settings = settings;
@@ -100,6 +103,7 @@ public final class MemberAdmin implements ClusterAdmin {
         Response.ProbeResult own = monitor.probeResponse(null);
         MemberStatus ownStatus = own.status().withMemory(budgets.own());
         List<Member> all = own.all();
+        ActivityCollector activity = new ActivityCollector(cluster.self(), reporter.activity(), all, channels, timeout);
         Map<String, CompletableFuture<MemberStatus>> asked = new LinkedHashMap<>();
         for (Member member : all.isEmpty() ? cluster.members() : all) {
             asked.put(
@@ -126,8 +130,8 @@ public final class MemberAdmin implements ClusterAdmin {
                 .map(status -> status.member().id())
                 .findFirst()
                 .orElse(null);
-        return new ClusterStatus(
-                settings.clusterName(), leader, term, answers, own.clusterId().text(), levels.level());
+        return activity.addTo(new ClusterStatus(
+                settings.clusterName(), leader, term, answers, own.clusterId().text(), levels.level()));
     }
 
     private CompletableFuture<MemberStatus> statusOf(Member member, Response.ProbeResult own, Duration timeout) {

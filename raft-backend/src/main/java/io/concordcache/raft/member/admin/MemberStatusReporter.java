@@ -17,6 +17,8 @@ import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreMetrics;
+import io.concordcache.raft.store.StoreMetrics.ClientActivity;
+import io.concordcache.raft.wire.Response;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -125,6 +127,19 @@ public final class MemberStatusReporter {
                 entries,
                 problem(),
                 leasedClients());
+    }
+
+    /** Returns the activity of this member's clients and, on the leader, the slow followers. */
+    public Response.Activity activity() {
+        RatisMember now = replica.memberOrNull();
+        ClientLeaseManager.Usage usage = clients.usage();
+        return new Response.Activity(
+                new ClientActivity(
+                        now == null ? 0 : now.connectedClients(),
+                        usage.localHits(),
+                        usage.remoteReads(),
+                        usage.lapsedLeases()),
+                replica.stateMachine().followers().slowFollowers());
     }
 
     private StoreMetrics.LeasedClients leasedClients() {

@@ -49,7 +49,9 @@ public final class SingleNodeAdmin implements ClusterAdmin {
                 entries,
                 member.problem(),
                 member.clients(),
-                store.memory().use());
+                store.memory().use(),
+                metrics.clientActivity(),
+                null);
         return new ClusterStatus(member.cluster(), member.leader(), member.term(), List.of(own), null, levels.level());
     }
 

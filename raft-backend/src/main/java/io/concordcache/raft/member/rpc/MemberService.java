@@ -153,6 +153,11 @@ public final class MemberService implements RpcService.Handler {
         }
         if (request instanceof Request.Status asked) {
             ClusterStatus status = admin.status();
+            if (!asked.wantsActivity()) {
+                status = status.withMembers(status.members().stream()
+                        .map(member -> member.withActivity(null, null))
+                        .toList());
+            }
             return new Response.Status(asked.wantsClients() ? status : status.withoutClients());
         }
         String what = AuditFormatter.describe(request);

@@ -3,6 +3,7 @@ package io.concordcache.raft.ratis.link;
 import io.concordcache.raft.access.CallerIdentity;
 import io.concordcache.raft.access.Token;
 import io.concordcache.raft.tls.PeerCertificate;
+import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ public final class Caller {
     private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final String address;
+    private final ClientDetector detector = new ClientDetector();
     private volatile CallerIdentity who;
     /** Whether it was recognized as a member; it remains one while it is connected. */
     private volatile boolean member;
@@ -52,6 +54,15 @@ public final class Caller {
 
     public void setPushChannel(PushChannel way) {
         telling = way;
+    }
+
+    void record(Request request) {
+        detector.record(request);
+    }
+
+    /** Returns whether its requests so far are those of a client. Not for authorization. */
+    public boolean isClient() {
+        return detector.isClient();
     }
 
     void setToken(Token token) {

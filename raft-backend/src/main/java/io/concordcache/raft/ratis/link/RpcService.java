@@ -257,6 +257,7 @@ public final class RpcService {
                     read = null;
                     refused = new Response.Done();
                 } else {
+                    caller.record(read);
                     String why = handler.refusal(read, envelope, caller);
                     if (why != null) { // another member may be the right one
                         read = null;

@@ -26,7 +26,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -88,7 +88,7 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
     private final LargeCallLimiter largeCalls;
     private final FollowerConnector followers;
     private final AtomicInteger handshakes = new AtomicInteger();
-    private final Set<Link> links = ConcurrentHashMap.newKeySet();
+    private final Map<Link, Caller> links = new ConcurrentHashMap<>();
     private final ExecutorService executor = Executors.newCachedThreadPool(StoreThreads.daemon("concord-call"));
     private final ScheduledThreadPoolExecutor timer = StoreThreads.timer("concord-link-timer");
 
@@ -117,6 +117,10 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
     /** Returns the timer that monitors links. Its tasks must not block. */
     public ScheduledExecutorService timer() {
         return timer;
+    }
+
+    public long connectedClients() {
+        return links.values().stream().filter(Caller::isClient).count();
     }
 
     public FollowerConnector followers() {
@@ -243,14 +247,10 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
 
     private void serve(Socket socket, Socket through, PeerCertificate caller) {
         try {
+            Caller remote = new Caller(socket.getRemoteSocketAddress(), caller, null);
             Link accepted = Link.serve(
-                    socket,
-                    through,
-                    "concord-link",
-                    timer,
-                    compression,
-                    link -> new Connection(link, new Caller(socket.getRemoteSocketAddress(), caller, null)));
-            links.add(accepted);
+                    socket, through, "concord-link", timer, compression, link -> new Connection(link, remote));
+            links.put(accepted, remote);
             if (closed || !accepted.isOpen()) {
                 accepted.close();
                 links.remove(accepted);
@@ -263,7 +263,7 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
     @Override
     public void close() {
         closed = true;
-        links.forEach(Link::close);
+        links.keySet().forEach(Link::close);
         executor.shutdownNow();
         timer.shutdownNow();
         followers.close();

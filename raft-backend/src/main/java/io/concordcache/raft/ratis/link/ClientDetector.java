@@ -1,0 +1,40 @@
+package io.concordcache.raft.ratis.link;
+
+import io.concordcache.raft.wire.Request;
+
+/**
+ * Tells a client's connection from that of a member or of the status command by its requests, since callers do not
+ * introduce themselves. Only for statistics. One thread records; any may read.
+ */
+final class ClientDetector {
+
+    private boolean hasProbed;
+    private volatile boolean actsAsClient;
+    private volatile boolean actsAsMember;
+
+    void record(Request request) {
+        if (actsAsMember) {
+            return;
+        }
+        if (isOnlyFromMembers(request)) {
+            actsAsMember = true;
+        } else if (request instanceof Request.Probe && !hasProbed) {
+            hasProbed = true; // a command probes once, an idle client periodically
+        } else if (!actsAsClient && !(request instanceof Request.Status || request instanceof Request.Shard)) {
+            actsAsClient = true;
+        }
+    }
+
+    private static boolean isOnlyFromMembers(Request request) {
+        return request instanceof Request.Position
+                || request instanceof Request.Memory
+                || request instanceof Request.Activity
+                || request instanceof Request.Fetch
+                || (request instanceof Request.Append append && !append.from().isEmpty())
+                || (request instanceof Request.Probe probe && (probe.from() != null || probe.wantsClients()));
+    }
+
+    boolean isClient() {
+        return actsAsClient && !actsAsMember;
+    }
+}

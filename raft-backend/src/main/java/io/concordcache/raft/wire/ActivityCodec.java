@@ -1,0 +1,82 @@
+package io.concordcache.raft.wire;
+
+import static io.concordcache.raft.wire.FieldCodec.readList;
+import static io.concordcache.raft.wire.FieldCodec.readOptional;
+import static io.concordcache.raft.wire.FieldCodec.writeList;
+import static io.concordcache.raft.wire.FieldCodec.writeOptional;
+
+import io.concordcache.raft.store.ClusterStatus;
+import io.concordcache.raft.store.ClusterStatus.MemberStatus;
+import io.concordcache.raft.store.StoreMetrics.ClientActivity;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes client activity, as a member's response and as a prefix of the cluster status. */
+final class ActivityCodec {
+
+    private record Prefix(
+            @Nullable ClientActivity activity, @Nullable String warning) {}
+
+    private ActivityCodec() {}
+
+    static void write(ByteWriter out, Response.Activity activity) {
+        writeClients(out, activity.clients());
+        writeList(out, List.copyOf(activity.slowFollowers().entrySet()), (to, follower) -> {
+            to.writeString(follower.getKey());
+            to.writeVarLong(follower.getValue());
+        });
+    }
+
+    static Response.Activity read(ByteReader in) {
+        ClientActivity clients = readClients(in);
+        Map<String, Long> slow = new HashMap<>();
+        for (int left = in.readCount(); left > 0; left--) {
+            slow.put(in.readString(), in.readVarLong());
+        }
+        return new Response.Activity(clients, slow);
+    }
+
+    static boolean isInStatus(ClusterStatus status) {
+        return status.members().stream().anyMatch(member -> member.activity() != null || member.warning() != null);
+    }
+
+    static void writePrefix(ByteWriter out, ClusterStatus status) {
+        writeList(out, status.members(), (to, member) -> {
+            writeOptional(to, member.activity(), ActivityCodec::writeClients);
+            writeOptional(to, member.warning(), ByteWriter::writeString);
+        });
+    }
+
+    /** @param rest reads the status that follows the prefix */
+    static Response.Status readPrefixed(ByteReader in, Supplier<Response.Status> rest) {
+        List<Prefix> prefixes = readList(
+                in,
+                from -> new Prefix(
+                        readOptional(from, ActivityCodec::readClients), readOptional(from, ByteReader::readString)));
+        ClusterStatus status = rest.get().status();
+        if (prefixes.size() != status.members().size()) {
+            throw new CorruptDataException(
+                    "status has " + status.members().size() + " members but client activity for " + prefixes.size());
+        }
+        List<MemberStatus> members = new ArrayList<>();
+        for (int i = 0; i < prefixes.size(); i++) {
+            members.add(status.members().get(i).withActivity(prefixes.get(i).activity, prefixes.get(i).warning));
+        }
+        return new Response.Status(status.withMembers(members));
+    }
+
+    private static void writeClients(ByteWriter out, ClientActivity clients) {
+        out.writeVarLong(clients.connected());
+        out.writeVarLong(clients.localHits());
+        out.writeVarLong(clients.remoteReads());
+        out.writeVarLong(clients.lapsedLeases());
+    }
+
+    private static ClientActivity readClients(ByteReader in) {
+        return new ClientActivity(in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readVarLong());
+    }
+}
