@@ -22,14 +22,11 @@ import io.concordcache.jcache.operation.UserCallback;
 import io.concordcache.jcache.operation.WritePath;
 import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Change;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
-import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
-import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreObserver;
 import java.time.Duration;
@@ -76,7 +73,7 @@ final class CacheComponents<K, V> {
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final @Nullable NearCache<K, V> near;
     private final CacheBeans beans;
-    private final CacheStore.Subscription evictions;
+    private final CacheWatcher watcher;
     private final CacheStore.Subscription use;
     private final ReadLevel readLevel;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -133,10 +130,15 @@ final class CacheComponents<K, V> {
         EventBacklogs backlogs = manager.node().shared(EventBacklogs.class, () -> new EventBacklogs(store.memory()));
         events = new EventDispatcher<>(facade, store, cacheId, binding, manager.executor(), backlogs);
         registerAll(objects.listeners());
-        evictions = subscribe(cacheId, new EvictionCounter());
+        statistics.enable(orElse(settings.statistics(), configuration.isStatisticsEnabled()));
+        try {
+            watcher = new CacheWatcher(store, cacheId, statistics, this::closeSoon);
+        } catch (StoreException e) {
+            throw ExceptionTranslator.translate(e, name);
+        }
         use = store.countUse(name, this::accessStats);
         beans = new CacheBeans(manager.getURI(), name);
-        enableStatistics(orElse(settings.statistics(), configuration.isStatisticsEnabled()));
+        enableStatistics(statistics.isEnabled());
         enableManagement(orElse(settings.management(), configuration.isManagementEnabled()));
     }
 
@@ -154,45 +156,8 @@ final class CacheComponents<K, V> {
         }
     }
 
-    /** A user without read permission receives no eviction events, and so counts none. */
-    private CacheStore.Subscription subscribe(long cacheId, ChangeListener listener) {
-        try {
-            return store.subscribe(cacheId, listener);
-        } catch (StoreException e) {
-            if (e instanceof RequestRejectedException rejected
-                    && rejected.reason() == RequestRejectedException.Reason.FORBIDDEN) {
-                return () -> {};
-            }
-            throw ExceptionTranslator.translate(e, name);
-        }
-    }
-
     private static boolean orElse(@Nullable Boolean setting, boolean otherwise) {
         return setting == null ? otherwise : setting;
-    }
-
-    /** Counts evictions, and closes the cache when another node destroys it. */
-    private final class EvictionCounter implements ChangeListener {
-        @Override
-        public void changed(Change change) {
-            if (change.kind() == Change.Kind.DESTROYED) {
-                closeSoon();
-            }
-            if (change.kind() == Change.Kind.EVICTED) {
-                statistics.evicted();
-            }
-        }
-
-        @Override
-        public boolean needsValues() {
-            return false;
-        }
-
-        /** Writes do not wait for eviction counting. */
-        @Override
-        public boolean isAwaited() {
-            return false;
-        }
     }
 
     private CacheUse accessStats() {
@@ -211,6 +176,7 @@ final class CacheComponents<K, V> {
 
     void enableStatistics(boolean on) {
         statistics.enable(on);
+        watcher.update();
         beans.setStatisticsRegistered(on, statistics);
     }
 
@@ -249,8 +215,10 @@ final class CacheComponents<K, V> {
             if (isDestroyed()) {
                 closeSoon();
             }
-        } else if (store.updateDefinition(now.definition())
-                && !DefinitionTranslator.applyExpiry(expiry, now.definition())) {
+            return;
+        }
+        watcher.update(); // statistics may have been enabled in an outage
+        if (store.updateDefinition(now.definition()) && !DefinitionTranslator.applyExpiry(expiry, now.definition())) {
             LOG.warn(
                     "the entries of cache '{}' expire {} now, but this node lacks that policy; its writes keep the previous expiry",
                     name,
@@ -276,7 +244,7 @@ final class CacheComponents<K, V> {
             return;
         }
         manager.unregister(this);
-        evictions.close();
+        watcher.close();
         use.close();
         access.close();
         client.close();

@@ -9,6 +9,7 @@ import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.StoreException;
 import java.lang.ref.WeakReference;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -92,11 +93,25 @@ final class WeakSubscriptions {
         private final WeakReference<HeldListener> listener;
         private final boolean isAwaited;
         private final boolean needsValues;
+        private final boolean needsEvictedKeys;
+        private final Set<Change.Kind> kinds;
 
         WeakListener(HeldListener listener) {
             this.listener = new WeakReference<>(listener);
             this.isAwaited = listener.listener.isAwaited();
             this.needsValues = listener.listener.needsValues();
+            this.needsEvictedKeys = listener.listener.needsEvictedKeys();
+            this.kinds = listener.listener.kinds();
+        }
+
+        @Override
+        public boolean needsEvictedKeys() {
+            return needsEvictedKeys;
+        }
+
+        @Override
+        public Set<Change.Kind> kinds() {
+            return kinds;
         }
 
         @Override

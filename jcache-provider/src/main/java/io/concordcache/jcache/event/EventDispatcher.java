@@ -15,9 +15,11 @@ import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -25,6 +27,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.configuration.CacheEntryListenerConfiguration;
@@ -143,6 +146,13 @@ public final class EventDispatcher<K, V> {
                 }
 
                 @Override
+                public Set<Change.Kind> kinds() {
+                    return Arrays.stream(Change.Kind.values())
+                            .filter(kind -> type(kind) != null)
+                            .collect(Collectors.toSet());
+                }
+
+                @Override
                 public void missed() {
                     LOG.warn(
                             "the listeners of cache '{}' may have missed changes: this node reconnected or installed a snapshot, or the cache was recreated",
@@ -188,7 +198,7 @@ public final class EventDispatcher<K, V> {
 
     /** Runs on the apply thread. */
     private void enqueue(Change change) {
-        if (type(change) == null) {
+        if (type(change.kind()) == null) {
             return;
         }
         if (!backlog.admit(change, bytes(change))) {
@@ -236,8 +246,8 @@ public final class EventDispatcher<K, V> {
         }
     }
 
-    private static @Nullable EventType type(Change change) {
-        return switch (change.kind()) {
+    private static @Nullable EventType type(Change.Kind kind) {
+        return switch (kind) {
             case CREATED -> EventType.CREATED;
             case UPDATED -> EventType.UPDATED;
             case REMOVED -> EventType.REMOVED;
@@ -342,7 +352,7 @@ public final class EventDispatcher<K, V> {
         for (Change change = queue.poll(); change != null; change = queue.poll()) {
             delivered++;
             List<ListenerRegistration<K, V>> interested = new ArrayList<>();
-            EventType type = Objects.requireNonNull(type(change));
+            EventType type = Objects.requireNonNull(type(change.kind()));
             for (ListenerRegistration<K, V> each : registrations) {
                 if (each.listensTo(type)) {
                     interested.add(each);

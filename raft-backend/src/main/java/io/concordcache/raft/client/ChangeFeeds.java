@@ -8,29 +8,45 @@ import io.concordcache.raft.log.Log;
 import io.concordcache.raft.near.BoundedStalenessCache;
 import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.ResponseMapper;
+import io.concordcache.raft.ratis.link.StreamFilter;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Manages a client's change streams, one per listener. Thread-safe. */
+/**
+ * Manages a client's change streams, one per listener. A stream is silent unless it has changes for its listener, so whoever waits for it
+ * to reach a log index asks for its progress. Thread-safe.
+ */
 final class ChangeFeeds {
     private static final Logger LOG = Log.of(ChangeFeeds.class);
     private static final long CHECK_MILLIS = 200;
+    private static final int CHECKS_PER_PROBE = 5;
+
+    /** How long a feed reports every log entry after a write has waited for it, so that the next writes need not ask. */
+    private static final long WRITE_PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A near cache that nobody reads is dropped after this many changes more than it has entries. */
+    private static final int IDLE_CHANGES = 100;
 
     private static final long FIRST_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(ServerPool.ATTEMPT_MILLIS);
 
@@ -40,6 +56,7 @@ final class ChangeFeeds {
     private final ServerPool servers;
     private final MemberChannels channels;
     private final RemoteReader reads;
+    private final ClientCounters counters;
     private final ScheduledExecutorService scheduler;
     /** A feed that lags without progress for this long fails over to another member. */
     private final long maxLagNanos;
@@ -47,15 +64,23 @@ final class ChangeFeeds {
     private final Set<Feed> all = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean looking = new AtomicBoolean();
 
+    /** Confined to the checking thread. */
+    private long checks;
+
+    /** A stream that has responded, and so is known to its member. */
+    private record Source(MemberChannels.Stream stream, long streamId) {}
+
     ChangeFeeds(
             ServerPool servers,
             MemberChannels channels,
             RemoteReader reads,
             ScheduledExecutorService scheduler,
-            Duration operationTimeout) {
+            Duration operationTimeout,
+            ClientCounters counters) {
         this.servers = servers;
         this.channels = channels;
         this.reads = reads;
+        this.counters = counters;
         this.scheduler = scheduler;
         this.maxLagNanos =
                 Math.min(TimeUnit.MILLISECONDS.toNanos(ServerPool.ATTEMPT_MILLIS), operationTimeout.toNanos() / 2);
@@ -75,10 +100,33 @@ final class ChangeFeeds {
     private void checkFeeds() {
         looking.set(false);
         try {
-            all.forEach(Feed::failOverIfStalled);
+            boolean anyStalled = false;
+            for (Feed feed : all) {
+                anyStalled |= feed.failOverIfStalled();
+            }
+            if (anyStalled) {
+                all.forEach(Feed::probe);
+            } else if (++checks % CHECKS_PER_PROBE == 0) {
+                probeEachConnection();
+            }
         } finally {
             scheduleCheck();
         }
+    }
+
+    /** A paused or partitioned member is as silent as an unchanged cache. Its most advanced feed shows which it is. */
+    private void probeEachConnection() {
+        Map<Object, Feed> newest = new HashMap<>();
+        for (Feed feed : all) {
+            Source source = feed.source;
+            if (source != null) {
+                newest.merge(
+                        source.stream.connection(),
+                        feed,
+                        (one, other) -> one.told.get() >= other.told.get() ? one : other);
+            }
+        }
+        newest.values().forEach(Feed::probe);
     }
 
     /** @param near the listener again if it is a near cache, which also needs log indexes; otherwise null */
@@ -103,7 +151,7 @@ final class ChangeFeeds {
         commands.forEach(changed::add);
         return CompletableFuture.allOf(all.stream()
                 .filter(feed -> changed.isAwaitedBy(feed))
-                .map(feed -> feed.told.await(index))
+                .map(feed -> feed.await(index))
                 .toArray(CompletableFuture<?>[]::new));
     }
 
@@ -149,6 +197,8 @@ final class ChangeFeeds {
         private final @Nullable BoundedStalenessCache near;
         private final boolean isAwaited;
         private final boolean needsValues;
+        private final boolean countsEvictions;
+        private final Set<Change.Kind> kinds;
         private final AppliedIndex told = new AppliedIndex();
         private final CompletableFuture<Void> opened = new CompletableFuture<>();
         private volatile MemberChannels.@Nullable Stream stream;
@@ -156,6 +206,20 @@ final class ChangeFeeds {
         private volatile boolean busy;
         /** When the stream was opened, until its first response; null afterwards. */
         private volatile @Nullable Long unansweredSince;
+
+        /** Null while the feed connects. */
+        private volatile @Nullable Source source;
+        /** The log index that a write or a probe waits for. */
+        private final AtomicLong wanted = new AtomicLong();
+
+        // The member was asked to report every log entry up to this index and this time
+        private volatile long reportsUpTo;
+        private volatile long reportsUntilNanos = System.nanoTime();
+
+        /** Whether the feed has ended because nobody reads its near cache. */
+        private volatile boolean dropped;
+
+        private final AtomicLong idleChanges = new AtomicLong();
 
         /**
          * Confined to the checking thread: the stream that lagged at the last check, since when, and at which index.
@@ -175,6 +239,8 @@ final class ChangeFeeds {
             this.near = near;
             this.isAwaited = listener.isAwaited();
             this.needsValues = listener.needsValues();
+            this.kinds = listener.kinds();
+            this.countsEvictions = kinds.contains(Change.Kind.EVICTED) && !listener.needsEvictedKeys();
         }
 
         /** Completes with the first response; fails if the subscription is rejected. */
@@ -188,45 +254,103 @@ final class ChangeFeeds {
             }
             Member asked = servers.current();
             unansweredSince = System.nanoTime();
+            long streamId = ThreadLocalRandom.current().nextLong();
             stream = channels.subscribe(
-                    asked, cacheId, needsValues, this::received, failure -> onStreamClosed(asked, failure));
+                    asked,
+                    cacheId,
+                    needsValues,
+                    new StreamFilter(streamId, kinds, countsEvictions),
+                    response -> received(streamId, response),
+                    failure -> onStreamClosed(asked, failure));
             stream.request(2);
         }
 
+        private CompletableFuture<Long> await(long index) {
+            if (told.get() < index) {
+                wanted.accumulateAndGet(index, Math::max);
+                followLog(WRITE_PROGRESS_NANOS);
+            }
+            return told.await(index);
+        }
+
+        /** Keeps a near cache's feed at the end of the log for this long. Returns this feed, or its successor if it was dropped. */
+        Feed renew(long nanos) {
+            Feed current = dropped ? ChangeFeeds.this.open(cacheId, listener, near) : this;
+            current.followLog(nanos);
+            return current;
+        }
+
+        private void followLog(long nanos) {
+            long now = System.nanoTime();
+            if (reportsUntilNanos - now < nanos - nanos / 4) {
+                reportsUntilNanos = now + nanos;
+                idleChanges.set(0);
+                requestProgress();
+            }
+        }
+
+        /** Expects the feed to reach the log index that the client has seen; the next check asks for it. */
+        private void probe() {
+            if (told.get() >= wanted.get()) {
+                wanted.accumulateAndGet(reads.seenIndex(), Math::max);
+            }
+        }
+
+        /** Takes no lock, because the listener may be running. A feed that is connecting asks after its first response. */
+        private void requestProgress() {
+            Source from = source;
+            long index = wanted.get();
+            long millis = Math.max(0, TimeUnit.NANOSECONDS.toMillis(reportsUntilNanos - System.nanoTime()));
+            if (from != null && (index > told.get() || millis > 0)) {
+                reportsUpTo = index;
+                channels.requestProgress(from.stream, new Request.Progress(from.streamId, index, millis));
+            }
+        }
+
         /**
-         * Fails over if the member never responds, or lags behind the log index that the client has seen, as when it is
-         * paused or partitioned. This client's writes wait for the feed.
+         * Fails over if the member never responds, or does not reach the wanted log index, as when it is paused or
+         * partitioned. Returns whether the feed is connected, lags and has not advanced since the last check.
          */
-        private void failOverIfStalled() {
+        private boolean failOverIfStalled() {
             MemberChannels.Stream now = stream;
             long upTo = told.get();
+            long target =
+                    wanted.updateAndGet(index -> Math.min(index, reads.seenIndex())); // a new cluster has a new log
+            if (upTo < target && target != reportsUpTo) {
+                requestProgress();
+            }
             Long opening = unansweredSince;
             if (now != null && opening != null && System.nanoTime() - opening > FIRST_ANSWER_NANOS) {
                 unansweredSince = null;
                 now.abandon();
-            } else if (now == null || busy || upTo >= reads.seenIndex()) {
+            } else if (now == null || busy || upTo >= target) {
                 behind = null;
             } else if (now != behind || upTo != deliveredBefore) {
                 behind = now;
                 behindSince = System.nanoTime();
                 deliveredBefore = upTo;
-            } else if (System.nanoTime() - behindSince > maxLagNanos) {
-                behind = null;
-                now.close();
+            } else {
+                if (System.nanoTime() - behindSince > maxLagNanos) {
+                    behind = null;
+                    now.close();
+                }
+                return source != null;
             }
+            return false;
         }
 
-        private void received(Response response) {
+        private void received(long streamId, Response response) {
+            counters.streamMessages.increment();
             unansweredSince = null;
             busy = true;
             try {
-                deliver(response);
+                deliver(streamId, response);
             } finally {
                 busy = false;
             }
         }
 
-        private synchronized void deliver(Response response) {
+        private synchronized void deliver(long streamId, Response response) {
             MemberChannels.Stream from = stream;
             if (ended || from == null) {
                 return;
@@ -240,7 +364,13 @@ final class ChangeFeeds {
                 opened.completeExceptionally(failure);
                 return;
             }
-            if (response instanceof Response.Changes changes) {
+            if (response instanceof Response.Evicted evicted) {
+                Change change = new Change(Change.Kind.EVICTED, cacheId, Bytes.EMPTY, null, null, evicted.lastStamp());
+                for (long i = 0; i < evicted.count(); i++) {
+                    listener.changed(change);
+                }
+                from.request(1);
+            } else if (response instanceof Response.Changes changes) {
                 reads.clock().observed(changes.nowMillis());
                 if (changes.missed() || interruptedBefore) {
                     interruptedBefore = false;
@@ -263,8 +393,28 @@ final class ChangeFeeds {
                 }
                 reads.recordIndex(changes.index());
                 told.advanceTo(changes.index());
+                if (source == null && !ended) {
+                    source = new Source(from, streamId);
+                    requestProgress();
+                }
                 opened.complete(null);
                 from.request(1);
+                if (near != null && !changes.changes().isEmpty()) {
+                    dropIfIdle(near, changes.changes().size());
+                }
+            }
+        }
+
+        /** Ends the feed of an unused near cache once it has cost more than reading the entries again would. */
+        private void dropIfIdle(BoundedStalenessCache cache, int changes) {
+            if (System.nanoTime() - reportsUntilNanos < 0) {
+                return;
+            }
+            long idle = idleChanges.addAndGet(changes);
+            if (idle > IDLE_CHANGES && idle > IDLE_CHANGES + cache.size()) {
+                dropped = true; // first, because the next read after missed() renews the feed
+                cache.missed();
+                close();
             }
         }
 
@@ -273,6 +423,7 @@ final class ChangeFeeds {
                 return;
             }
             LOG.debug("lost the change stream of cache {} from {}", cacheId, asked, failure);
+            source = null;
             interruptedBefore = opened.isDone();
             try {
                 scheduler.execute(
@@ -286,6 +437,7 @@ final class ChangeFeeds {
 
         private void end() {
             ended = true;
+            source = null;
             all.remove(this);
             told.advanceTo(Long.MAX_VALUE);
         }

@@ -21,6 +21,9 @@ public final class ClientCounters {
     /** Leases that expired or were lost while the client was open. */
     final LongAdder lapsedLeases = new LongAdder();
 
+    /** Messages that change streams received. */
+    final LongAdder streamMessages = new LongAdder();
+
     private final Map<Class<?>, LongAdder> requests = new ConcurrentHashMap<>();
 
     void sent(Request request) {
@@ -60,6 +63,10 @@ public final class ClientCounters {
 
     public long remoteReads() {
         return remoteReads.sum();
+    }
+
+    public long streamMessages() {
+        return streamMessages.sum();
     }
 
     public long lapsedLeases() {

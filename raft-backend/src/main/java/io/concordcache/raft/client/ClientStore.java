@@ -247,7 +247,7 @@ public final class ClientStore implements CacheStore {
         LeasedCacheRegistry leased = lease == null ? null : new LeasedCacheRegistry(lease, joined, memory.nearCaches());
         ownWrites = lease == null || leased == null ? null : new OwnWriteCacher(servers, reads, lease, leased);
         channels.setListener(connectionListener(servers, lease));
-        feeds = new ChangeFeeds(servers, channels, reads, scheduler, settings.operationTimeout());
+        feeds = new ChangeFeeds(servers, channels, reads, scheduler, settings.operationTimeout(), counters);
         readerContext = new NearCacheReader.Context(
                 servers,
                 channels,

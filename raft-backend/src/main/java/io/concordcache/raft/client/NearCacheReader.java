@@ -271,7 +271,14 @@ final class NearCacheReader implements EntryReader {
         }
     }
 
+    private synchronized void renewFeed() {
+        if (feed != null) {
+            feed = feed.renew(copies.maxStalenessNanos());
+        }
+    }
+
     private void send(BoundedStalenessCache.Fence fence) {
+        renewFeed();
         Member asked = servers.current();
         var unused = channels.call(asked, new Request.Fence(), FENCE_TIMEOUT).whenComplete((response, failure) -> {
             if (response instanceof Response.Entries answer) {

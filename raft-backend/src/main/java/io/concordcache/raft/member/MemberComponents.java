@@ -231,7 +231,7 @@ final class MemberComponents {
         consistency =
                 new ReadConsistency(settings, replica, leases::requestIfDue, barrier, clock, writes, registrations);
         reads = new ReplicaReader(consistency, replica, evictor, cluster == null);
-        changeStreams = new ChangeStreams(subscriptions, replica, consistency, buffers, settings.limits());
+        changeStreams = new ChangeStreams(subscriptions, replica, consistency, buffers, settings.limits(), scheduler);
         snapshots = new MemberSnapshots(replica, backgroundCommit, groupDirectory());
         copy = new StateExport(writes, replica, directory);
 

@@ -69,6 +69,10 @@ public final class BoundedStalenessCache implements ChangeListener {
                 pool, bounds.maxEntries(), (key, copy) -> HeapEstimator.ofNearCacheEntry(key, copy.entry));
     }
 
+    public long maxStalenessNanos() {
+        return maxStalenessNanos;
+    }
+
     // Reads
 
     /**

@@ -1,6 +1,8 @@
 package io.concordcache.raft.store;
 
 import io.concordcache.raft.core.Change;
+import java.util.EnumSet;
+import java.util.Set;
 
 /** Receives the changes of one cache in log order, each once. */
 @FunctionalInterface
@@ -29,5 +31,21 @@ public interface ChangeListener {
      */
     default boolean needsValues() {
         return true;
+    }
+
+    /**
+     * Returns whether the listener does more with evictions than count them; queried once, on subscription. If not, they
+     * may have an empty key and arrive a second late, after later changes and ticks.
+     */
+    default boolean needsEvictedKeys() {
+        return true;
+    }
+
+    /**
+     * Returns the kinds of change that the listener needs, by default all; queried once, on subscription. Other changes
+     * cost a client no message, but the listener must tolerate them: a server of 0.3.0 sends all.
+     */
+    default Set<Change.Kind> kinds() {
+        return EnumSet.allOf(Change.Kind.class);
     }
 }

@@ -1,10 +1,13 @@
 package io.concordcache.raft.store;
 
 import io.concordcache.raft.core.Change;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /**
  * Registry of a store's change listeners, by cache id. Thread-safe; changes are published by one thread.
@@ -16,25 +19,42 @@ public final class Subscriptions {
     /** Compared by identity, to distinguish two subscriptions of one listener. */
     private static final class Listener {
         private final ChangeListener delegate;
+        private final Set<Change.Kind> kinds;
 
         Listener(ChangeListener delegate) {
             this.delegate = delegate;
+            this.kinds = Set.copyOf(delegate.kinds());
         }
     }
 
-    private final Map<Long, List<Listener>> listeners = new ConcurrentHashMap<>();
+    /** The listeners of one cache, indexed so that a change costs nothing for those that do not need it. Never modified. */
+    private record CacheListeners(List<Listener> all, Map<Change.Kind, List<Listener>> byKind) {
+        static final CacheListeners NONE = of(List.of());
+
+        static CacheListeners of(List<Listener> all) {
+            Map<Change.Kind, List<Listener>> byKind = new EnumMap<>(Change.Kind.class);
+            for (Listener listener : all) {
+                listener.kinds.forEach(kind -> byKind.computeIfAbsent(kind, absent -> new ArrayList<>())
+                        .add(listener));
+            }
+            return new CacheListeners(all, byKind);
+        }
+    }
+
+    private final Map<Long, CacheListeners> listeners = new ConcurrentHashMap<>();
 
     /** Adds a listener for the changes of one cache. */
     public CacheStore.Subscription add(long cacheId, ChangeListener delegate) {
         Listener listener = new Listener(delegate);
+        update(cacheId, all -> all.add(listener));
+        return () -> update(cacheId, all -> all.remove(listener));
+    }
+
+    private void update(long cacheId, Consumer<List<Listener>> edit) {
         listeners.compute(cacheId, (id, known) -> {
-            List<Listener> of = known == null ? new CopyOnWriteArrayList<>() : known;
-            of.add(listener);
-            return of;
-        });
-        return () -> listeners.computeIfPresent(cacheId, (id, of) -> {
-            of.remove(listener);
-            return of.isEmpty() ? null : of;
+            List<Listener> all = new ArrayList<>(known == null ? List.of() : known.all);
+            edit.accept(all);
+            return all.isEmpty() ? null : CacheListeners.of(all);
         });
     }
 
@@ -47,7 +67,8 @@ public final class Subscriptions {
             if (change.kind() == Change.Kind.ATTACHED || change.kind() == Change.Kind.DETACHED) {
                 continue;
             }
-            for (Listener listener : listeners.getOrDefault(change.cacheId(), List.of())) {
+            CacheListeners of = listeners.getOrDefault(change.cacheId(), CacheListeners.NONE);
+            for (Listener listener : of.byKind.getOrDefault(change.kind(), List.of())) {
                 listener.delegate.changed(change);
             }
         }
@@ -55,6 +76,6 @@ public final class Subscriptions {
 
     /** Notifies all listeners that they missed changes. */
     public void publishMissed() {
-        listeners.values().forEach(of -> of.forEach(listener -> listener.delegate.missed()));
+        listeners.values().forEach(of -> of.all.forEach(listener -> listener.delegate.missed()));
     }
 }

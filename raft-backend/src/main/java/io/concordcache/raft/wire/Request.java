@@ -310,6 +310,17 @@ public sealed interface Request {
     }
 
     /**
+     * Asks a filtered change stream to report its log index now, and after every log entry until it has reached the
+     * index and the time has passed. Sent on that stream's connection, as a stream without responses.
+     */
+    record Progress(long streamId, long index, long millis) implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+        }
+    }
+
+    /**
      * Requests the status of the whole cluster.
      *
      * @param wantsClients as in {@link Probe}

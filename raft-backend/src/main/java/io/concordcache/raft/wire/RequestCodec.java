@@ -69,7 +69,8 @@ public final class RequestCodec {
         CONDITIONAL_READ,
         APPEND_AND_READ,
         ACTIVITY,
-        STATUS_WITH_ACTIVITY
+        STATUS_WITH_ACTIVITY,
+        PROGRESS
     }
 
     private RequestCodec() {}
@@ -161,6 +162,11 @@ public final class RequestCodec {
             EnumCodec.write(out, RequestTag.ACTIVITY);
         } else if (request instanceof Request.Status status && status.wantsActivity()) {
             EnumCodec.write(out, RequestTag.STATUS_WITH_ACTIVITY);
+        } else if (request instanceof Request.Progress progress) {
+            EnumCodec.write(out, RequestTag.PROGRESS);
+            out.writeLong(progress.streamId());
+            out.writeVarLong(progress.index());
+            out.writeVarLong(progress.millis());
         } else if (request instanceof Request.Status status) {
             EnumCodec.write(out, status.wantsClients() ? RequestTag.STATUS_WITH_CLIENTS : RequestTag.STATUS);
         } else if (request instanceof Request.AddMember add) {
@@ -287,6 +293,7 @@ public final class RequestCodec {
             case KEYS ->
                 new Request.Keys(in.readLong(), EnumCodec.read(in, ReadLevel.values(), "read level"), in.readVarLong());
             case SUBSCRIBE -> new Request.Subscribe(in.readLong());
+            case PROGRESS -> new Request.Progress(in.readLong(), in.readVarLong(), in.readVarLong());
             case STATUS -> new Request.Status();
             case STATUS_WITH_CLIENTS -> new Request.Status(true);
             case STATUS_WITH_ACTIVITY -> new Request.Status(true, true);

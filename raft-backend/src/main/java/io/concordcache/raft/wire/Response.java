@@ -342,6 +342,13 @@ public sealed interface Response {
     /** A group's partitions, as of this log index or later. */
     record Shard(ShardState state, long index) implements Response {}
 
+    /**
+     * The number of a cache's evictions since the last such message of a change stream.
+     *
+     * @param lastStamp the timestamp of the last one
+     */
+    record Evicted(long count, long lastStamp) implements Response {}
+
     /** A chunk of a move; null if the move is no longer frozen. */
     record Exported(@Nullable SlotChunk chunk) implements Response {}
 

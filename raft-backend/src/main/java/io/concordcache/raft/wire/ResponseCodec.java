@@ -72,7 +72,8 @@ public final class ResponseCodec {
         CONDITIONAL_ENTRIES,
         APPENDED_AND_READ,
         ACTIVITY,
-        STATUS_WITH_ACTIVITY
+        STATUS_WITH_ACTIVITY,
+        EVICTED
     }
 
     private ResponseCodec() {}
@@ -227,6 +228,10 @@ public final class ResponseCodec {
             EnumCodec.write(out, ResponseTag.SHARD);
             ShardCodec.writeState(out, shard.state());
             out.writeLong(shard.index());
+        } else if (response instanceof Response.Evicted evicted) {
+            EnumCodec.write(out, ResponseTag.EVICTED);
+            out.writeVarLong(evicted.count());
+            out.writeLong(evicted.lastStamp());
         } else if (response instanceof Response.Exported exported) {
             EnumCodec.write(out, ResponseTag.EXPORTED);
             FieldCodec.writeOptional(out, exported.chunk(), ShardCodec::writeChunk);
@@ -321,6 +326,7 @@ public final class ResponseCodec {
                         readMemory(in), new DataBounds(in.readVarLong(), in.readVarLong(), in.readVarLong()));
             case SERVER_DEFINITION -> new Response.ServerDefinition(CommandCodec.readDefinition(in));
             case SHARD -> new Response.Shard(ShardCodec.readState(in), in.readLong());
+            case EVICTED -> new Response.Evicted(in.readVarLong(), in.readLong());
             case EXPORTED -> new Response.Exported(FieldCodec.readOptional(in, ShardCodec::readChunk));
             case CHUNK -> new Response.BackupChunk(in.readBytes());
         };

@@ -31,8 +31,8 @@ class ChangeFeedsTest {
                         new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none())) {
             ServerPool servers =
                     new ServerPool(List.of(new Member("m1", "127.0.0.1", silent.getLocalPort())), channels, () -> {});
-            ChangeFeeds feeds =
-                    new ChangeFeeds(servers, channels, new RemoteReader(servers, timeout), scheduler, timeout);
+            ChangeFeeds feeds = new ChangeFeeds(
+                    servers, channels, new RemoteReader(servers, timeout), scheduler, timeout, new ClientCounters());
             ChangeFeeds.Feed feed = feeds.open(1, change -> {}, null);
 
             int streams = 0;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
@@ -12,6 +13,9 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.TextCache;
+import io.concordcache.raft.ratis.link.LinkCompression;
+import io.concordcache.raft.ratis.link.MemberChannels;
+import io.concordcache.raft.ratis.link.StreamFilter;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.RecordCopier;
@@ -19,12 +23,16 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.NearBounds;
+import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
 import java.io.ByteArrayOutputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
@@ -229,6 +237,26 @@ class MappedPortIT {
     }
 
     @Test
+    void aRequestForProgressReachesTheBackendOfItsStream() throws Exception {
+        List<Response> heard = new CopyOnWriteArrayList<>();
+        try (TcpForwarder balancer = new TcpForwarder(listening.get(follower));
+                MemberChannels channels = new MemberChannels(
+                        TcpForwarder.CLIENT_CLUSTER, LinkCompression.OFF, null, null, Traces.none())) {
+            MemberChannels.Stream stream = channels.subscribe(
+                    balancer.address(), cache, false, new StreamFilter(7, Set.of(), false), heard::add, failure -> {});
+            stream.request(2);
+            await().until(() -> heard.size() == 1);
+            balancer.switchTo(listening.get(leader));
+            channels.reconnectStreams(balancer.address());
+
+            channels.requestProgress(stream, new Request.Progress(7, Long.MAX_VALUE, 0));
+            TextCache.put(cluster.follower(), cache, "k", "v");
+
+            await().until(() -> heard.size() == 2);
+        }
+    }
+
+    @Test
     void aClientLeavesAPartitionedBackend() throws Exception {
         List<Member> ports = LocalCluster.freeMembers("a", "b", "c", "la", "lb", "lc");
         List<Member> members = ports.subList(0, 3);
@@ -248,7 +276,11 @@ class MappedPortIT {
                     ClientStore client = ClientStore.connect(settings(balancer.address()))) {
                 long created = TextCache.create(client);
                 List<Change> heard = new CopyOnWriteArrayList<>();
-                try (CacheStore.Subscription unused = client.subscribe(created, heard::add)) {
+                List<Change> unawaited = new CopyOnWriteArrayList<>();
+                long other = client.execute(new Command.CreateCache(CacheDefinition.named("other")))
+                        .afterVersion();
+                try (CacheStore.Subscription unused = client.subscribe(created, heard::add);
+                        CacheStore.Subscription unusedToo = client.subscribe(other, unawaited::add)) {
                     firewalls.get(isolated).close();
                     balancer.switchTo(ports.get(3 + leading));
 
@@ -257,6 +289,10 @@ class MappedPortIT {
                         return !heard.isEmpty()
                                 && TextCache.get(client, created, "k", LINEARIZABLE)
                                         .equals("v");
+                    });
+                    await("a feed that no write waits for").until(() -> {
+                        TextCache.put(own.store(members.get(leading).id()), other, "k", "v");
+                        return !unawaited.isEmpty();
                     });
                 }
             }

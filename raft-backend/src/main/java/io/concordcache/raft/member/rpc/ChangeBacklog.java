@@ -1,10 +1,10 @@
 package io.concordcache.raft.member.rpc;
 
 import io.concordcache.raft.store.BufferPool;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +16,7 @@ final class ChangeBacklog {
     private static final int REFERENCE_BYTES = 8;
 
     private final BufferPool.Account account;
-    private final List<ChangeStream> streams = new CopyOnWriteArrayList<>();
+    private final Collection<ChangeStream> streams = new ConcurrentLinkedQueue<>();
 
     /** Guarded by this. */
     private long counted;
@@ -25,17 +25,9 @@ final class ChangeBacklog {
         this.account = account;
     }
 
-    List<ChangeStream> streams() {
+    /** Returns the active streams: those that have something to send, or report every log entry. They add and remove themselves. */
+    Collection<ChangeStream> streams() {
         return streams;
-    }
-
-    void add(ChangeStream stream) {
-        streams.add(stream);
-    }
-
-    void remove(ChangeStream stream) {
-        streams.remove(stream);
-        var unused = recount();
     }
 
     /**

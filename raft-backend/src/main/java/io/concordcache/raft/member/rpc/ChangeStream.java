@@ -6,17 +6,26 @@ import io.concordcache.raft.core.Change;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.ratis.link.RpcService;
+import io.concordcache.raft.ratis.link.StreamFilter;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
-/** Streams the changes of one cache to one client, and queues them while the connection is busy. Thread-safe. */
+/**
+ * Streams the changes of one cache to one client, and queues them while the connection is busy. A filtered stream that has nothing to
+ * send leaves the active streams, so that the apply thread does not visit it. Thread-safe.
+ */
 final class ChangeStream implements ChangeListener {
     /** A client that lags by more changes is notified that it missed some. */
     private static final int MAX_WAITING = 20_000;
@@ -58,6 +67,7 @@ final class ChangeStream implements ChangeListener {
     private final RpcService.Sink sink;
     private final Runnable check;
     private final Limits limits;
+    private final Collection<ChangeStream> activeStreams;
     private final Deque<Batch> waiting = new ArrayDeque<>();
     private volatile Runnable closing = () -> {};
 
@@ -66,12 +76,17 @@ final class ChangeStream implements ChangeListener {
 
     private long entryBytes;
     private int inFlightBytes;
+    private boolean active;
     private boolean begun;
     private boolean ended;
     private boolean missed;
     private long index = -1;
     private long nowMillis;
     private long sentIndex = -1;
+
+    // The client has asked for every log entry up to this index and this time
+    private long reportUpTo = -1;
+    private long reportUntilNanos = System.nanoTime();
 
     // Written under the lock, and read by the ChangeBacklog without it
     private volatile long waitingBytes;
@@ -80,11 +95,13 @@ final class ChangeStream implements ChangeListener {
     private volatile long oldestIndex;
 
     /** Creates a stream whose {@code check} throws once the client is no longer authorized to receive the changes. */
-    ChangeStream(long cacheId, RpcService.Sink sink, Runnable check, Limits limits) {
+    ChangeStream(
+            long cacheId, RpcService.Sink sink, Runnable check, Limits limits, Collection<ChangeStream> activeStreams) {
         this.cacheId = cacheId;
         this.sink = sink;
         this.check = check;
         this.limits = limits;
+        this.activeStreams = activeStreams;
     }
 
     long cacheId() {
@@ -133,7 +150,46 @@ final class ChangeStream implements ChangeListener {
         ended = true;
         missed();
         releaseInFlight();
+        deactivate();
         closing.run();
+    }
+
+    /** Makes the apply thread visit this stream, until it has begun and is idle. */
+    synchronized void activate() {
+        if (!active && !ended) {
+            active = true;
+            activeStreams.add(this);
+        }
+    }
+
+    private void deactivate() {
+        if (active) {
+            active = false;
+            activeStreams.remove(this);
+        }
+    }
+
+    private boolean isIdle() {
+        return sink.filter() != null
+                && begun
+                && !missed
+                && entryChanges.isEmpty()
+                && waiting.isEmpty()
+                && inFlightBytes == 0
+                && index >= reportUpTo
+                && System.nanoTime() - reportUntilNanos >= 0;
+    }
+
+    /** @param published the index of the last log entry whose changes all streams have received */
+    synchronized void reportProgress(Request.Progress request, LongSupplier published) {
+        long now = System.nanoTime();
+        reportUpTo = Math.max(reportUpTo, request.index());
+        reportUntilNanos = now + Math.max(reportUntilNanos - now, TimeUnit.MILLISECONDS.toNanos(request.millis()));
+        activate(); // before the index is read, so that the apply thread reports any later one
+        if (entryChanges.isEmpty()) {
+            index = Math.max(index, published.getAsLong());
+        }
+        flush();
     }
 
     /** Starts the stream. The client receives all changes after this index, and has to read anything earlier. */
@@ -147,7 +203,14 @@ final class ChangeStream implements ChangeListener {
     }
 
     @Override
+    public Set<Change.Kind> kinds() {
+        StreamFilter filter = sink.filter();
+        return filter == null ? ChangeListener.super.kinds() : filter.kinds();
+    }
+
+    @Override
     public synchronized void changed(Change change) {
+        activate();
         Change sent = sink.needsValues()
                 ? change
                 : new Change(change.kind(), change.cacheId(), change.key(), null, null, change.stamp());
@@ -157,6 +220,7 @@ final class ChangeStream implements ChangeListener {
 
     @Override
     public synchronized void missed() {
+        activate();
         missed = true;
         waiting.clear();
         setBacklog(0, 0, 0);
@@ -214,6 +278,18 @@ final class ChangeStream implements ChangeListener {
             releaseInFlight();
             hasMore = index > sentIndex && send();
         }
+        if (isIdle()) {
+            deactivate();
+        }
+    }
+
+    /** Sends a message beside the changes; returns false if the connection does not accept it now. */
+    synchronized boolean offer(Response message) {
+        boolean isReady = begun && !ended && sink.isReady();
+        if (isReady) {
+            sink.send(message);
+        }
+        return isReady;
     }
 
     private void releaseInFlight() {

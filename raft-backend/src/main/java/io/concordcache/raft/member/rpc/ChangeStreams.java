@@ -5,12 +5,18 @@ import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.link.GrpcMethod;
 import io.concordcache.raft.ratis.link.RpcService;
+import io.concordcache.raft.ratis.link.StreamFilter;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.Subscriptions;
+import io.concordcache.raft.wire.Request;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 
 /** Manages the change streams from this member to its clients. */
@@ -25,16 +31,22 @@ public final class ChangeStreams {
     private final Replica replica;
     private final ReadConsistency consistency;
     private final ChangeBacklog backlog;
+    private final EvictionReporter evictions;
     private final ChangeStream.Limits limits;
+    private final Set<ChangeStream> all = ConcurrentHashMap.newKeySet();
+    private final Map<Long, ChangeStream> filtered = new ConcurrentHashMap<>();
+    private volatile long publishedIndex = -1;
 
     public ChangeStreams(
             Subscriptions subscriptions,
             Replica replica,
             ReadConsistency consistency,
             BufferPool pool,
-            SizeLimits sizes) {
+            SizeLimits sizes,
+            ScheduledExecutorService scheduler) {
         this.subscriptions = subscriptions;
         this.replica = replica;
+        this.evictions = new EvictionReporter(subscriptions, scheduler);
         this.consistency = consistency;
         this.backlog = new ChangeBacklog(pool.account());
         long largestUpdate = 2L * sizes.valueBytes() + sizes.keyBytes() + CHANGE_OVERHEAD;
@@ -46,6 +58,7 @@ public final class ChangeStreams {
 
     /** Called on the apply thread, after the changes of the entry were published. */
     public void applied(long index, LeaderClock clock) {
+        publishedIndex = index;
         if (backlog.streams().isEmpty()) {
             return;
         }
@@ -62,15 +75,27 @@ public final class ChangeStreams {
      * @param check throws once the client is no longer authorized to receive them
      */
     void open(long cacheId, RpcService.Sink sink, Runnable check) {
-        ChangeStream stream = new ChangeStream(cacheId, sink, check, limits);
+        ChangeStream stream = new ChangeStream(cacheId, sink, check, limits, backlog.streams());
         consistency.awaitReady(ReadLevel.EVENTUAL);
         consistency.checkNotPartitioned(cacheId);
         CacheStore.Subscription subscription = subscriptions.add(cacheId, stream);
+        StreamFilter filter = sink.filter();
         stream.onClose(() -> {
-            backlog.remove(stream);
+            all.remove(stream);
+            evictions.remove(stream);
+            if (filter != null) {
+                filtered.remove(filter.streamId(), stream);
+            }
             subscription.close();
         });
-        backlog.add(stream);
+        if (filter != null) {
+            filtered.put(filter.streamId(), stream);
+            if (filter.countsEvictions()) {
+                evictions.add(stream);
+            }
+        }
+        all.add(stream);
+        stream.activate();
         sink.onCancel(() -> {
             stream.close();
             backlog.resume();
@@ -81,14 +106,24 @@ public final class ChangeStreams {
         });
         // The changes of an entry that is being applied may have been published before the stream subscribed.
         long from = replica.newestIndex();
-        var unused = replica.stateMachine()
-                .applied()
-                .await(from)
-                .thenAccept(applied -> stream.begin(from, consistency.nowMillis()));
+        var unused = replica.stateMachine().applied().await(from).thenAccept(applied -> {
+            stream.begin(from, consistency.nowMillis());
+            backlog.resume();
+        });
+    }
+
+    /** Ignores an unknown stream; its client reconnects when it sees no progress. */
+    void reportProgress(Request.Progress request) {
+        ChangeStream stream = filtered.get(request.streamId());
+        if (stream != null) {
+            stream.reportProgress(request, () -> publishedIndex);
+            backlog.resume();
+        }
     }
 
     /** Closes the streams of clients that are no longer authorized. */
     public void checkAll() {
-        backlog.streams().forEach(ChangeStream::check);
+        all.forEach(ChangeStream::check);
+        backlog.resume();
     }
 }

@@ -43,6 +43,9 @@ public final class StreamHandler {
     void handle(Request request, Caller caller, RpcService.Sink sink) {
         if (request instanceof Request.Subscribe subscribe) {
             changeStreams.open(subscribe.cacheId(), sink, () -> authorizer.require(caller, subscribe));
+        } else if (request instanceof Request.Progress progress) {
+            changeStreams.reportProgress(progress);
+            sink.complete();
         } else if (request instanceof Request.Keys keys) {
             if (keys.minIndex() > 0) {
                 consistency.awaitApplied(keys.minIndex());

@@ -48,7 +48,7 @@ public final class MemberChannels implements AutoCloseable {
     private final @Nullable Secret token;
     private final Traces traces;
     private final @Nullable SslContext grpcTls;
-    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final StreamConnections channels = new StreamConnections(this::open);
     private final Map<String, MemberConnection> connections = new ConcurrentHashMap<>();
     private final MemberConnection.Context connectionContext;
     /** Only enforces timeouts, so it never blocks. */
@@ -159,10 +159,7 @@ public final class MemberChannels implements AutoCloseable {
 
     /** New streams use a new connection, for which a load balancer can choose another member. Open streams continue. */
     public void reconnectStreams(Member member) {
-        ManagedChannel channel = channels.get(member.address());
-        if (channel != null && channel.getState(false) == ConnectivityState.READY) {
-            channel.enterIdle();
-        }
+        channels.replace(member);
     }
 
     private MemberConnection connection(Member member) {
@@ -176,7 +173,18 @@ public final class MemberChannels implements AutoCloseable {
      * @param ended runs once, with the failure, or null on normal completion
      */
     public Stream stream(Member member, Request request, Consumer<Response> next, Consumer<@Nullable Throwable> ended) {
-        return new Stream(start(member, request, headers(), next, ended), channel(member));
+        return stream(member, request, headers(), next, ended);
+    }
+
+    private Stream stream(
+            Member member,
+            Request request,
+            Metadata headers,
+            Consumer<Response> next,
+            Consumer<@Nullable Throwable> ended) {
+        ManagedChannel channel = channels.acquire(member);
+        return new Stream(
+                start(channel, request, headers, next, ended.andThen(failure -> channels.release(channel))), channel);
     }
 
     /** As {@link #stream}, for the changes of a cache. Unless values are needed, the member may omit the entries. */
@@ -184,13 +192,21 @@ public final class MemberChannels implements AutoCloseable {
             Member member,
             long cacheId,
             boolean needsValues,
+            StreamFilter filter,
             Consumer<Response> next,
             Consumer<@Nullable Throwable> ended) {
         Metadata headers = headers();
+        headers.put(RpcService.FILTER, filter.toHeader());
         if (!needsValues) {
             headers.put(RpcService.KEYS_ONLY, "true");
         }
-        return new Stream(start(member, new Request.Subscribe(cacheId), headers, next, ended), channel(member));
+        return stream(member, new Request.Subscribe(cacheId), headers, next, ended);
+    }
+
+    /** Sends the request on the stream's own connection, which a load balancer keeps on one member. Ignores failures. */
+    public void requestProgress(Stream of, Request.Progress request) {
+        listener.onCall(request);
+        start(of.channel, request, headers(), rejection -> {}, failure -> {}).request(1);
     }
 
     /** A stream of responses, which are delivered as they are requested. */
@@ -215,6 +231,11 @@ public final class MemberChannels implements AutoCloseable {
             }
         }
 
+        /** Returns an object that is equal for the streams that share a connection. */
+        public Object connection() {
+            return channel;
+        }
+
         public void request(int count) {
             call.request(count);
         }
@@ -226,7 +247,7 @@ public final class MemberChannels implements AutoCloseable {
     }
 
     private ClientCall<ByteBuffer, ByteBuffer> start(
-            Member member,
+            ManagedChannel channel,
             Request request,
             Metadata headers,
             Consumer<Response> next,
@@ -234,7 +255,7 @@ public final class MemberChannels implements AutoCloseable {
         // Otherwise a stream that is opened while serving an inbound stream would be cancelled with it.
         Context outer = Context.ROOT.attach();
         try {
-            ClientCall<ByteBuffer, ByteBuffer> call = channel(member).newCall(GrpcMethod.STREAM, CallOptions.DEFAULT);
+            ClientCall<ByteBuffer, ByteBuffer> call = channel.newCall(GrpcMethod.STREAM, CallOptions.DEFAULT);
             start(call, request, headers, next, ended);
             return call;
         } finally {
@@ -285,14 +306,6 @@ public final class MemberChannels implements AutoCloseable {
         return headers;
     }
 
-    private ManagedChannel channel(Member member) {
-        ManagedChannel channel = channels.computeIfAbsent(member.address(), address -> open(member));
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            channel.resetConnectBackoff();
-        }
-        return channel;
-    }
-
     private ManagedChannel open(Member member) {
         if (closed) {
             throw new IllegalStateException("the connections are closed");
@@ -312,7 +325,7 @@ public final class MemberChannels implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        channels.values().forEach(ManagedChannel::shutdownNow);
+        channels.close();
         connections.values().forEach(MemberConnection::close);
         timer.shutdownNow();
     }

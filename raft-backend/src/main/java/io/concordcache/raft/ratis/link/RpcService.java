@@ -88,10 +88,17 @@ public final class RpcService {
     public static final class Sink {
         private final ServerCallStreamObserver<ByteBuffer> observer;
         private final boolean needsValues;
+        private final @Nullable StreamFilter filter;
 
-        public Sink(ServerCallStreamObserver<ByteBuffer> observer, boolean needsValues) {
+        public Sink(ServerCallStreamObserver<ByteBuffer> observer, boolean needsValues, @Nullable StreamFilter filter) {
             this.observer = observer;
             this.needsValues = needsValues;
+            this.filter = filter;
+        }
+
+        /** Returns the filter of a change stream; null from a caller of release 0.3.0 or older. */
+        public @Nullable StreamFilter filter() {
+            return filter;
         }
 
         /** Whether the caller reads the entries of changes, and not only their keys. */
@@ -142,6 +149,10 @@ public final class RpcService {
     static final Metadata.Key<String> KEYS_ONLY =
             Metadata.Key.of("concord-keys-only", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** A {@link StreamFilter}. Older releases ignore it, and report every log entry. */
+    static final Metadata.Key<String> FILTER = Metadata.Key.of("concord-filter", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Context.Key<StreamFilter> STREAM_FILTER = Context.key("concord-filter");
     private static final Context.Key<Envelope> ENVELOPE = Context.key("concord-envelope");
     private static final Context.Key<Boolean> NEEDS_VALUES = Context.keyWithDefault("concord-needs-values", true);
 
@@ -212,6 +223,10 @@ public final class RpcService {
                     token == null ? null : Token.of(token));
             Context context =
                     Context.current().withValues(CALLER, caller, NEEDS_VALUES, !headers.containsKey(KEYS_ONLY));
+            StreamFilter filter = StreamFilter.ofHeader(headers.get(FILTER));
+            if (filter != null) {
+                context = context.withValue(STREAM_FILTER, filter);
+            }
             String id = headers.get(CLUSTER_ID);
             if (id != null && id.matches("\\p{XDigit}{16}")) {
                 context = context.withValue(
@@ -375,7 +390,7 @@ public final class RpcService {
     }
 
     private static void stream(String cluster, Handler handler, ByteBuffer request, StreamObserver<ByteBuffer> answer) {
-        Sink sink = new Sink((ServerCallStreamObserver<ByteBuffer>) answer, NEEDS_VALUES.get());
+        Sink sink = new Sink((ServerCallStreamObserver<ByteBuffer>) answer, NEEDS_VALUES.get(), STREAM_FILTER.get());
         try {
             Request asked = read(cluster, request).request();
             String why = handler.refusal(asked, ENVELOPE.get(), CALLER.get());

@@ -6,9 +6,11 @@ import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.StoreException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -29,6 +31,11 @@ final class MergedFeed implements CacheStore.Subscription {
     private final ChangeListener listener;
     private final boolean isAwaited;
     private final boolean needsValues;
+    private final boolean needsEvictedKeys;
+    /** The kinds that the merger needs, and those of the listener. */
+    private final Set<Change.Kind> kinds =
+            EnumSet.of(Change.Kind.SLOTS_RELEASED, Change.Kind.SLOTS_ACTIVATED, Change.Kind.SLOTS_CLEARED);
+
     private final Consumer<MergedFeed> onClose;
 
     /** An absent value is a subscription in progress. */
@@ -47,6 +54,8 @@ final class MergedFeed implements CacheStore.Subscription {
         this.listener = listener;
         this.isAwaited = listener.isAwaited();
         this.needsValues = listener.needsValues();
+        this.needsEvictedKeys = listener.needsEvictedKeys();
+        kinds.addAll(listener.kinds());
         this.onClose = onClose;
         this.merger = new ChangeMerger(router.cacheId(), listener);
     }
@@ -167,6 +176,16 @@ final class MergedFeed implements CacheStore.Subscription {
             @Override
             public boolean isAwaited() {
                 return isAwaited;
+            }
+
+            @Override
+            public boolean needsEvictedKeys() {
+                return needsEvictedKeys;
+            }
+
+            @Override
+            public Set<Change.Kind> kinds() {
+                return kinds;
             }
 
             @Override

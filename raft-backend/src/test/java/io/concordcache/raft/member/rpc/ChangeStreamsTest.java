@@ -9,14 +9,18 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.ratis.link.GrpcMethod;
 import io.concordcache.raft.ratis.link.RpcService;
+import io.concordcache.raft.ratis.link.StreamFilter;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.MemoryLimit;
+import io.concordcache.raft.store.Subscriptions;
+import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
@@ -34,9 +38,13 @@ class ChangeStreamsTest {
     private final ChangeStream feed = open(1, connection);
 
     private ChangeStream open(long cacheId, Connection over) {
-        ChangeStream stream = new ChangeStream(cacheId, new RpcService.Sink(over, true), () -> {}, limits);
-        stream.onClose(() -> backlog.remove(stream));
-        backlog.add(stream);
+        return open(cacheId, over, null);
+    }
+
+    private ChangeStream open(long cacheId, Connection over, StreamFilter filter) {
+        ChangeStream stream =
+                new ChangeStream(cacheId, new RpcService.Sink(over, true, filter), () -> {}, limits, backlog.streams());
+        stream.activate();
         return stream;
     }
 
@@ -125,6 +133,51 @@ class ChangeStreamsTest {
 
     private Response.Changes last() {
         return connection.messages.get(connection.messages.size() - 1);
+    }
+
+    /** The writes of a 0.3.0 client wait for these messages. */
+    @Test
+    void aStreamWithoutAFilterReportsEveryLogEntry() {
+        feed.begin(0, 0);
+        change(2, 1, 1, 1);
+        change(2, 1, 1, 2);
+
+        assertThat(connection.messages).extracting(Response.Changes::index).containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // internal API
+    void aFilteredStreamIsVisitedOnlyForItsChangesAndForRequestedProgress() {
+        Connection quiet = new Connection();
+        ChangeStream stream = open(2, quiet, new StreamFilter(7, Set.of(Change.Kind.REMOVED), false));
+        Subscriptions subscriptions = new Subscriptions();
+        var unused = subscriptions.add(2, stream);
+        stream.begin(0, 0);
+        for (long index = 1; index <= 10; index++) {
+            Change.Kind kind = index == 3 ? Change.Kind.REMOVED : Change.Kind.UPDATED;
+            subscriptions.publish(List.of(new Change(kind, 2, Bytes.EMPTY, null, null, index)));
+            assertThat(backlog.streams().contains(stream)).isEqualTo(index == 3 || index == 7 || index == 8);
+            change(1, 0, 0, index);
+            if (index == 6) {
+                stream.reportProgress(new Request.Progress(7, 8, 0), () -> 6);
+            }
+        }
+
+        assertThat(quiet.messages).extracting(Response.Changes::index).containsExactly(0L, 3L, 6L, 7L, 8L);
+    }
+
+    @Test
+    void progressDoesNotOvertakeTheChangesOfItsLogEntry() {
+        Connection quiet = new Connection();
+        ChangeStream stream = open(2, quiet, new StreamFilter(7, Set.of(Change.Kind.REMOVED), false));
+        stream.begin(0, 0);
+        stream.changed(new Change(Change.Kind.REMOVED, 2, Bytes.EMPTY, null, null, 1));
+        stream.reportProgress(new Request.Progress(7, 1, 0), () -> 1);
+        stream.applied(1, 1, clock);
+
+        assertThat(quiet.messages)
+                .extracting(message -> message.changes().size())
+                .containsExactly(0, 1);
     }
 
     @Test
