@@ -523,4 +523,18 @@ class PartitionedCacheTest {
         assertThat(here.beginReload(key, Duration.ZERO).store(3)).isTrue();
         assertThat(there.get(key)).isEqualTo(3);
     }
+
+    @Test
+    void getAllUsesTheNearCachesOfAllShards() {
+        open(types());
+        there.putAll(ENTRIES);
+        await().untilAsserted(() -> {
+            long before = here.nearCacheStatistics().copyHits();
+            assertThat(here.getAll(KEYS)).isEqualTo(ENTRIES);
+            assertThat(here.nearCacheStatistics().copyHits() - before).isEqualTo(KEYS.size());
+        });
+
+        there.put("k1", -1);
+        assertThat(here.getAll(KEYS)).containsEntry("k1", -1).hasSameSizeAs(ENTRIES);
+    }
 }

@@ -9,7 +9,9 @@ import io.concordcache.raft.near.NearCacheMap;
 import io.concordcache.raft.store.NearCachePool;
 import io.concordcache.raft.wire.Request;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +32,7 @@ final class LeasedCache {
     private final ReadBatcher batcher;
     private final NearCacheMap<Bytes, LeasedNearCache.CachedRead<Entry>> map;
     private final LeasedNearCache.CacheView<Entry> view;
-    private final Set<CompletableFuture<?>> revalidations = ConcurrentHashMap.newKeySet();
+    private final Map<CompletableFuture<?>, Set<Bytes>> revalidations = new ConcurrentHashMap<>();
 
     LeasedCache(long cacheId, long maxEntries, NearCachePool pool, ClientLease lease, ReadBatcher batcher) {
         this.cacheId = cacheId;
@@ -69,7 +71,11 @@ final class LeasedCache {
         CompletableFuture<?> leased = lease.acquire();
         if (keys.stream().allMatch(key -> map.peek(key) != null)) {
             awaited.add(leased);
-            awaited.addAll(revalidations);
+            revalidations.forEach((revalidation, covered) -> {
+                if (keys.stream().anyMatch(covered::contains)) {
+                    awaited.add(revalidation);
+                }
+            });
         } else if (lease.nearCache().leaseNumber() == SubLeases.NONE) {
             awaited.add(leased);
         }
@@ -96,8 +102,13 @@ final class LeasedCache {
         CompletableFuture<@Nullable List<@Nullable Entry>> entries =
                 batcher.submit(read.request()).<@Nullable List<@Nullable Entry>>thenApply(read::complete);
         if (wanted < keys.size()) {
-            revalidations.add(entries);
-            var unused = entries.whenComplete((found, failure) -> revalidations.remove(entries));
+            revalidations.put(entries, new HashSet<>(keys));
+            var unused = entries.whenComplete((found, failure) -> {
+                revalidations.remove(entries);
+                if (found == null) {
+                    view.rescan();
+                }
+            });
         }
         return entries;
     }

@@ -130,7 +130,8 @@ final class NearCacheReader implements EntryReader {
         long began = System.nanoTime();
         servers.checkAvailable(ReadLevel.LINEARIZABLE, began);
         var unused = joined.await(cache.prepare(keys), preparationTimeout, began);
-        List<@Nullable Entry> found = joined.await(cachedOrRead(cache, keys), began);
+        List<@Nullable Entry> found =
+                joined.await(cachedOrRead(cache, keys), joined.attemptTimeout(keys.size()), began);
         return found != null ? found : joined.retry(cacheId, keys, began);
     }
 

@@ -75,14 +75,16 @@ final class ReadBatcher {
         long began = System.nanoTime();
         servers.checkAvailable(ReadLevel.LINEARIZABLE, began);
         ReadResult found = await(
-                submit(new Request.ConditionalRead(cacheId, List.of(key), List.of(0L), 1, SubLeases.NONE)), began);
+                submit(new Request.ConditionalRead(cacheId, List.of(key), List.of(0L), 1, SubLeases.NONE)),
+                batchTimeout,
+                began);
         return (found != null ? found.entries() : retry(cacheId, List.of(key), began)).get(0);
     }
 
     /** Makes one attempt at a read, without blocking. The future yields null if it fails. Only reads of one wanted key are batched. */
     CompletableFuture<@Nullable ReadResult> submit(Request.ConditionalRead read) {
         if (read.keys().size() > 1 || read.wanted() == 0) {
-            return call(read);
+            return call(read, attemptTimeout(read.wanted()));
         }
         PendingRead wanted = new PendingRead(read);
         synchronized (waiting) {
@@ -94,20 +96,26 @@ final class ReadBatcher {
 
     /** Repeats a read that began at this {@link System#nanoTime}: without batching, with failover, and with an error that names the cause. */
     List<@Nullable Entry> retry(long cacheId, List<Bytes> keys, long began) {
-        return reads.read(cacheId, keys, ReadLevel.LINEARIZABLE, operationTimeout.minusNanos(System.nanoTime() - began))
-                .entries();
+        Duration left = operationTimeout.minusNanos(System.nanoTime() - began);
+        if (left.toMillis() <= 0) {
+            throw new StoreUnavailableException("not read: " + servers.current() + " did not respond within "
+                    + operationTimeout.toMillis() + " ms");
+        }
+        return reads.read(cacheId, keys, ReadLevel.LINEARIZABLE, left).entries();
     }
 
-    /** Waits for an attempt of a read that began at this {@link System#nanoTime}; null if it fails. */
-    <T> @Nullable T await(CompletableFuture<@Nullable T> attempt, long began) {
-        return await(attempt, batchTimeout, began);
+    /** Returns the timeout of one attempt to read this many keys. */
+    Duration attemptTimeout(int keys) {
+        return keys == 1 ? batchTimeout : ServerPool.attemptTimeout(operationTimeout);
     }
 
-    /** As {@link #await(CompletableFuture, long)}, with this timeout. */
+    /** Waits for an attempt of a read that began at this {@link System#nanoTime}, within its operation timeout; null if it fails. */
     <T> @Nullable T await(CompletableFuture<@Nullable T> attempt, Duration timeout, long began) {
         try {
             return CircuitBreaker.<@Nullable T>poll(
-                    attempt, timeout.toNanos(), () -> servers.checkAvailable(ReadLevel.LINEARIZABLE, began));
+                    attempt,
+                    Math.min(timeout.toNanos(), operationTimeout.toNanos() - (System.nanoTime() - began)),
+                    () -> servers.checkAvailable(ReadLevel.LINEARIZABLE, began));
         } catch (ExecutionException | TimeoutException e) {
             return null;
         } catch (InterruptedException e) {
@@ -156,7 +164,7 @@ final class ReadBatcher {
                                 .toList(),
                         together.size(),
                         first.lease());
-        var unused = call(all).whenComplete((result, failure) -> {
+        var unused = call(all, batchTimeout).whenComplete((result, failure) -> {
             synchronized (waiting) {
                 inFlight--;
             }
@@ -168,11 +176,10 @@ final class ReadBatcher {
         });
     }
 
-    private CompletableFuture<@Nullable ReadResult> call(Request.ConditionalRead read) {
+    private CompletableFuture<@Nullable ReadResult> call(Request.ConditionalRead read, Duration timeout) {
         Member asked = servers.current();
         try {
-            return channels.call(
-                            asked, canRevalidateAt.test(asked) ? read : LeasedRead.unconditional(read), batchTimeout)
+            return channels.call(asked, canRevalidateAt.test(asked) ? read : LeasedRead.unconditional(read), timeout)
                     .<@Nullable ReadResult>handle((response, failure) -> {
                         if (failure != null) {
                             servers.failOver(asked);

@@ -66,6 +66,8 @@ public final class LeasedNearCache {
         @Nullable
         Iterator<? extends Map.Entry<Bytes, ? extends CachedRead<?>>> scan;
 
+        boolean wasRescanned;
+
         Generation(Lease lease) {
             this.lease = lease;
         }
@@ -264,8 +266,7 @@ public final class LeasedNearCache {
         for (long cacheId : drop.caches()) {
             CacheView<?> copies = caches.get(cacheId);
             if (copies != null) {
-                copies.scope = new Generation(known);
-                copies.map.clear();
+                copies.scope = new Generation(known); // in constant time, because writes wait
                 served = true;
             }
         }
@@ -397,6 +398,19 @@ public final class LeasedNearCache {
                 current.scan = scan;
             }
             return keys;
+        }
+
+        /** Makes {@link #nextUnverified} start again after a failed revalidation; only once, since the failure may be permanent. */
+        public void rescan() {
+            Generation current = scope;
+            if (current != null) {
+                synchronized (current) {
+                    if (!current.wasRescanned) {
+                        current.wasRescanned = true;
+                        current.scan = null;
+                    }
+                }
+            }
         }
 
         /** Removes an entry that has turned out to be stale. */

@@ -64,6 +64,9 @@ public final class SubLeases {
     /** The most heap that the queued invalidations of a lapsed lease may take, which also bounds their message. */
     private static final long MAX_QUEUED_BYTES = 4 << 20;
 
+    /** After forgetting this many registrations, a call leaves further lapsed leases to the next, because writes wait. */
+    private static final int MAX_TRIMMED = 50_000;
+
     /** Above this fraction of the budget, clients' oldest entries are invalidated to make room for new ones. */
     private static final double TRIM_ABOVE = 0.8;
 
@@ -331,7 +334,8 @@ public final class SubLeases {
 
     /** Forgets the oldest lapsed leases, if they are too old or take memory that is needed. Their clients must revalidate. */
     private void trimLapsed(long now) {
-        while (!lapsed.isEmpty()) {
+        long before = notes;
+        while (!lapsed.isEmpty() && before - notes < MAX_TRIMMED) {
             Lease oldest = lapsed.values().iterator().next();
             if (now - oldest.end <= MAX_LAPSE_NANOS
                     && indexBytes <= budget.limit().getAsLong() * TRIM_ABOVE) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.lease.EntryDigest;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.TextCache;
 import io.concordcache.raft.ratis.link.LinkCompression;
@@ -32,6 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -190,5 +192,18 @@ class ClientLeaseIT {
             clients.forEach(ClientStore::close);
             pool.shutdownNow();
         }
+    }
+
+    /** The cluster has lost the end of its log, and assigned a version again. */
+    @Test
+    void revalidationComparesTheValueToo() {
+        Entry known = Entry.of(TextCache.bytes("a"), 7, 100);
+
+        assertThat(EntryDigest.matches(EntryDigest.of(Entry.of(TextCache.bytes("a"), 7, 200)), known))
+                .isTrue();
+        assertThat(EntryDigest.matches(EntryDigest.of(Entry.of(TextCache.bytes("b"), 7, 100)), known))
+                .isFalse();
+        assertThat(EntryDigest.matches(EntryDigest.of(Entry.of(TextCache.bytes("a"), 8, 100)), known))
+                .isFalse();
     }
 }

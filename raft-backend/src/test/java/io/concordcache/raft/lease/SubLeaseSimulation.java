@@ -33,6 +33,10 @@ class SubLeaseSimulation extends LeaseSimulation {
     private final List<Server> servers = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();
     private boolean inPause;
+
+    /** Until then only one key is written, so that no later write hides a missed invalidation of the other. */
+    private long quietUntil;
+
     int copyReads;
     int memberReads;
     int drops;
@@ -385,6 +389,9 @@ class SubLeaseSimulation extends LeaseSimulation {
         if (recorder != null) {
             return super.writes(key); // the external checker does not model expiry
         }
+        if (now < quietUntil) {
+            return super.writes(0);
+        }
         int kind = chance.nextInt(20);
         if (kind == 0) {
             return new Written(ALL, Expiry.NEVER, List.of(new Command.Clear(CACHE)));
@@ -694,7 +701,10 @@ class SubLeaseSimulation extends LeaseSimulation {
             Member member = client.server.member;
             member.cutUntil = now + 2 * LEASE_MILLIS * MILLI;
             client.idleUntil = member.cutUntil;
-            at(member.cutUntil, () -> member.install(leader()));
+            at(member.cutUntil, () -> {
+                member.install(leader());
+                quietUntil = now + 2 * LEASE_MILLIS * MILLI;
+            });
         }
         at(now + chance.nextInt((int) (200 * MILLI)), this::clientFault);
     }

@@ -120,7 +120,7 @@ class SubLeaseSimulationTest {
 
     @Test
     void aMemberThatForgetsItsLeasesIsCaught() {
-        assertCaught(seed -> new SubLeaseSimulation(seed) {
+        assertCaught(633, seed -> new SubLeaseSimulation(seed) {
             @Override
             void forgot(SubLeases subLeases, long at) {}
         });
@@ -148,7 +148,7 @@ class SubLeaseSimulationTest {
 
     @Test
     void aLeaseReleasedBeforeItsSubLeasesIsCaught() {
-        assertCaught(seed -> new SubLeaseSimulation(seed) {
+        assertCaught(110, seed -> new SubLeaseSimulation(seed) {
             @Override
             boolean mayGiveBack(Server server) {
                 return true;
@@ -164,7 +164,7 @@ class SubLeaseSimulationTest {
     @Test
     @Tag("slow")
     void aRewrittenLogThatIsNotHeldBackIsCaught() {
-        assertCaught(seed -> new SubLeaseSimulation(seed) {
+        assertCaught(1553, seed -> new SubLeaseSimulation(seed) {
             private final int[] highest = new int[members.size()];
 
             @Override
@@ -285,7 +285,7 @@ class SubLeaseSimulationTest {
 
     @Test
     void resumingBeforeTheMissedInvalidationsIsCaught() {
-        assertCaught(seed -> new SubLeaseSimulation(seed) {
+        assertCaught(105, seed -> new SubLeaseSimulation(seed) {
             @Override
             void granted(Client client, LeasedNearCache.LeaseRequest ask, SubLeases.Granted granted) {
                 client.copies.granted(ask, granted.lease(), granted.nanos(), client.clock());
@@ -382,7 +382,7 @@ class SubLeaseSimulationTest {
 
     @Test
     void aBulkReadThatChecksTheLeaseOnlyAtItsStartIsCaught() {
-        assertCaught(seed -> new SubLeaseSimulation(seed) {
+        assertCaught(404, seed -> new SubLeaseSimulation(seed) {
             @Override
             @Nullable
             List<LeasedNearCache.CachedRead<Integer>> copies(Client client) {

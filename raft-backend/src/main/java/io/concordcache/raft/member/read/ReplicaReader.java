@@ -4,6 +4,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
@@ -12,6 +13,7 @@ import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreUnavailableException;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads from a member's replica, at the consistency that {@link ReadConsistency} enforces. Thread-safe. */
 public final class ReplicaReader {
     private static final int EXPORT_BYTES = 256 << 10;
+    private static final Entry CHANGED = Entry.of(Bytes.EMPTY, Long.MIN_VALUE, Expiry.NEVER);
 
     private final ReadConsistency consistency;
     private final Replica replica;
@@ -44,18 +47,20 @@ public final class ReplicaReader {
         return getAll(cacheId, keys, level, keys.size()).entries();
     }
 
-    /** @param accessed how many of the first keys count as accessed for eviction */
-    public Found getAll(long cacheId, List<Bytes> keys, ReadLevel level, int accessed) {
-        Found found = Partition.isPartitionId(cacheId)
-                ? consistency.readOwned(cacheId, keys, () -> lookUpAll(cacheId, keys, level))
-                : lookUpAll(cacheId, keys, level);
-        recordAccess(cacheId, keys, found.entries().subList(0, accessed));
-        return found;
+    /**
+     * @param wanted how many of the first keys the application reads. The others are only revalidated: they do not count as accessed, and
+     *     one that is being written or belongs to another shard yields a version that no entry has, so that it neither delays nor fails the read
+     */
+    public Found getAll(long cacheId, List<Bytes> keys, ReadLevel level, int wanted) {
+        return Partition.isPartitionId(cacheId)
+                ? consistency.readOwned(cacheId, keys.subList(0, wanted), () -> lookUpAll(cacheId, keys, level, wanted))
+                : lookUpAll(cacheId, keys, level, wanted);
     }
 
-    private Found lookUpAll(long cacheId, List<Bytes> keys, ReadLevel level) {
+    private Found lookUpAll(long cacheId, List<Bytes> all, ReadLevel level, int wanted) {
+        List<Bytes> keys = all.subList(0, wanted);
         RatisStateMachine from =
-                consistency.awaitReadable(level, leases -> leases.mayReadAll(cacheId, keys, System.nanoTime()));
+                consistency.awaitReadable(level, leases -> leases.mayReadAll(cacheId, all, System.nanoTime()));
         long index = visibleIndex(from);
         List<@Nullable Entry> entries = readAll(from, cacheId, keys, level);
         if (level == ReadLevel.LINEARIZABLE && !from.leases().areSettled(cacheId, keys, entries)) {
@@ -65,17 +70,37 @@ public final class ReplicaReader {
                     found -> from.leases().areSettled(cacheId, keys, found));
         }
         consistency.checkExists(cacheId);
+        recordAccess(cacheId, keys, entries);
+        if (wanted < all.size()) {
+            entries = new ArrayList<>(entries);
+            addRevalidated(from, cacheId, all.subList(wanted, all.size()), entries);
+        }
         return new Found(entries, index);
     }
 
-    /** As {@link #getAll} at level {@link ReadLevel#LINEARIZABLE}, but returns null if that would block. */
-    public @Nullable Found tryGetAll(long cacheId, List<Bytes> keys, int accessed) {
-        return Partition.isPartitionId(cacheId)
-                ? consistency.<@Nullable Found>readOwned(cacheId, keys, () -> tryLookUpAll(cacheId, keys, accessed))
-                : tryLookUpAll(cacheId, keys, accessed);
+    private void addRevalidated(RatisStateMachine from, long cacheId, List<Bytes> keys, List<@Nullable Entry> into) {
+        List<@Nullable Entry> entries = stored(from, cacheId, keys);
+        // A change of ownership during the read counts as a write of the whole partition, which prevents the
+        // registration.
+        Partition partition = from.state().shards().partition(cacheId);
+        for (int i = 0; i < keys.size(); i++) {
+            Bytes key = keys.get(i);
+            boolean isOwned = partition == null || partition.ownedSince(partition, List.of(key));
+            into.add(
+                    isOwned && from.leases().isSettled(cacheId, key, entries.get(i) == null)
+                            ? entries.get(i)
+                            : CHANGED);
+        }
     }
 
-    private @Nullable Found tryLookUpAll(long cacheId, List<Bytes> keys, int accessed) {
+    /** As {@link #getAll} at level {@link ReadLevel#LINEARIZABLE}, but returns null if that would block. */
+    public @Nullable Found tryGetAll(long cacheId, List<Bytes> keys, int wanted) {
+        return Partition.isPartitionId(cacheId)
+                ? consistency.<@Nullable Found>readOwned(cacheId, keys, () -> tryLookUpAll(cacheId, keys, wanted))
+                : tryLookUpAll(cacheId, keys, wanted);
+    }
+
+    private @Nullable Found tryLookUpAll(long cacheId, List<Bytes> keys, int wanted) {
         RatisStateMachine from = replica.stateMachine();
         if (replica.unreadable() != null
                 || !(from.leases().mayReadAll(cacheId, keys, System.nanoTime()) || replica.isSoleMemberAndLeader())
@@ -91,7 +116,7 @@ public final class ReplicaReader {
         if (isLate || state.isReleased() || !from.leases().areSettled(cacheId, keys, entries)) {
             return null;
         }
-        recordAccess(cacheId, keys, entries.subList(0, accessed));
+        recordAccess(cacheId, keys, entries.subList(0, wanted));
         return new Found(entries, index);
     }
 

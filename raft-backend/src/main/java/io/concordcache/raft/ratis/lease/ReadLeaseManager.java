@@ -44,6 +44,9 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
 
     private static final long RELEASE_MILLIS = 300;
 
+    /** Well below the timeout of a client's lease request. */
+    private static final long MAX_CLIENT_WAIT_MILLIS = 1_000;
+
     /** A lease holder may persistently delay writes by a tenth of the lease, or by this much if that is more. */
     private static final long MIN_TOLERATED_LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -140,7 +143,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         try {
             var unused = CompletableFuture.runAsync(() -> renewIfDue(false), scheduler)
                     .thenCompose(requested -> lastRequest)
-                    .get(lease.toNanos() / 2, TimeUnit.NANOSECONDS);
+                    .get(Math.min(lease.toMillis() / 2, MAX_CLIENT_WAIT_MILLIS), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
             LOG.debug("no read lease for a client", e);
         } catch (InterruptedException e) {
