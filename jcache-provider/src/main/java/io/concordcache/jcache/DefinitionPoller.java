@@ -29,6 +29,9 @@ final class DefinitionPoller {
     private static final Logger LOG = Log.of(DefinitionPoller.class);
     private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** The caches are listed at least this often, even if the store reports no change. */
+    private static final int POLLS_PER_LISTING = 15;
+
     private final CacheStore store;
     /**
      * Weak, because a manager may be abandoned without being closed. This and the following fields are guarded by this.
@@ -37,6 +40,12 @@ final class DefinitionPoller {
 
     private final Map<Long, CacheDefinition> known = new HashMap<>();
     private @Nullable Thread thread;
+
+    /** The listing that all open caches have applied; null if there is none. */
+    private @Nullable List<CacheInfo> applied;
+
+    /** Counts openings of caches and listings, each of which outdates a listing in progress. */
+    private long generation;
 
     DefinitionPoller(CacheStore store) {
         this.store = store;
@@ -49,6 +58,8 @@ final class DefinitionPoller {
 
     synchronized void add(ConcordCacheManager manager) {
         managers.add(manager);
+        applied = null;
+        generation++;
         if (thread == null) {
             thread = DetachedContext.thread("concord-definitions", this::pollLoop);
             thread.start();
@@ -63,10 +74,20 @@ final class DefinitionPoller {
     }
 
     private void pollLoop() {
-        while (shouldContinue()) {
+        for (long polls = 1; shouldContinue(); polls++) {
             LockSupport.parkNanos(POLL_INTERVAL_NANOS);
-            poll();
+            if (polls % POLLS_PER_LISTING == 0 || !isUnchanged()) {
+                poll();
+            }
         }
+    }
+
+    private boolean isUnchanged() {
+        List<CacheInfo> listed;
+        synchronized (this) {
+            listed = managers.isEmpty() ? null : applied;
+        }
+        return listed != null && store.hasSameCaches(listed);
     }
 
     private synchronized boolean shouldContinue() {
@@ -89,7 +110,10 @@ final class DefinitionPoller {
     private void pollOnce() {
         List<CacheComponents<?, ?>> open =
                 new ArrayList<>(); // collected first: the response may lack caches opened later
+        long began;
         synchronized (this) {
+            applied = null;
+            began = ++generation;
             managers.forEach(manager -> open.addAll(manager.openCaches()));
         }
         if (open.isEmpty()) {
@@ -100,6 +124,9 @@ final class DefinitionPoller {
         for (CacheComponents<?, ?> cache : open) {
             cache.applyDefinition(
                     all.stream().filter(cache::matches).findFirst().orElse(null));
+        }
+        synchronized (this) {
+            applied = began == generation ? all : null;
         }
     }
 

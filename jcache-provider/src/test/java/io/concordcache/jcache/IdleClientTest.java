@@ -10,6 +10,7 @@ import io.concordcache.raft.shard.route.RoutingStore;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.StreamSupport;
 import javax.cache.Cache;
@@ -102,6 +103,22 @@ class IdleClientTest {
         writer.destroyCache(name);
         await().until(open::isClosed);
         assertThat(idle.getCache(name)).isNull();
+    }
+
+    @Test
+    void aProbeDetectsEveryChangeOfTheDefinitions() {
+        create("watched");
+        assertThat(idle.getCache("watched")).isNotNull();
+        for (Runnable change : List.<Runnable>of(
+                () -> create("probed"),
+                () -> connect("caches.probed.max-entries=5").getCache("probed"),
+                () -> connect("caches.probed.max-entries=6").getCache("probed"),
+                () -> writer.destroyCache("probed"))) {
+            var listed = idle.store().caches();
+            await().until(() -> idle.store().hasSameCaches(listed));
+            change.run();
+            assertThat(idle.store().hasSameCaches(listed)).isFalse();
+        }
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -64,7 +65,7 @@ final class ChangeFeeds {
     private final Set<Feed> all = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean looking = new AtomicBoolean();
 
-    /** Confined to the checking thread. */
+    /** The check intervals since the last probe. Confined to the checking thread. */
     private long checks;
 
     /** A stream that has responded, and so is known to its member. */
@@ -89,15 +90,18 @@ final class ChangeFeeds {
     /** Schedules the next check for stalled feeds, as long as any feed is open. */
     private void scheduleCheck() {
         if (!all.isEmpty() && looking.compareAndSet(false, true)) {
+            int intervals = all.stream().allMatch(Feed::isPassive) ? CHECKS_PER_PROBE : 1;
             try {
-                var unused = scheduler.schedule(this::checkFeeds, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                var unused = scheduler.schedule(
+                        () -> checkFeeds(intervals), intervals * CHECK_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 // the store is closing
             }
         }
     }
 
-    private void checkFeeds() {
+    private void checkFeeds(int intervals) {
+        checks += intervals;
         looking.set(false);
         try {
             boolean anyStalled = false;
@@ -106,12 +110,18 @@ final class ChangeFeeds {
             }
             if (anyStalled) {
                 all.forEach(Feed::probe);
-            } else if (++checks % CHECKS_PER_PROBE == 0) {
+            } else if (checks >= CHECKS_PER_PROBE) {
+                checks = 0;
                 probeEachConnection();
             }
         } finally {
             scheduleCheck();
         }
+    }
+
+    /** Returns whether all feeds are passive, and connected to this member. */
+    boolean arePassiveOn(Member member) {
+        return all.stream().allMatch(feed -> feed.isPassive() && member.equals(feed.member));
     }
 
     /** A paused or partitioned member is as silent as an unchanged cache. Its most advanced feed shows which it is. */
@@ -198,6 +208,7 @@ final class ChangeFeeds {
         private final boolean isAwaited;
         private final boolean needsValues;
         private final boolean countsEvictions;
+        private final boolean ignoresWrites;
         private final Set<Change.Kind> kinds;
         private final AppliedIndex told = new AppliedIndex();
         private final CompletableFuture<Void> opened = new CompletableFuture<>();
@@ -207,6 +218,7 @@ final class ChangeFeeds {
         /** When the stream was opened, until its first response; null afterwards. */
         private volatile @Nullable Long unansweredSince;
 
+        private volatile @Nullable Member member;
         /** Null while the feed connects. */
         private volatile @Nullable Source source;
         /** The log index that a write or a probe waits for. */
@@ -240,6 +252,8 @@ final class ChangeFeeds {
             this.isAwaited = listener.isAwaited();
             this.needsValues = listener.needsValues();
             this.kinds = listener.kinds();
+            this.ignoresWrites =
+                    Collections.disjoint(kinds, Set.of(Change.Kind.CREATED, Change.Kind.UPDATED, Change.Kind.REMOVED));
             this.countsEvictions = kinds.contains(Change.Kind.EVICTED) && !listener.needsEvictedKeys();
         }
 
@@ -253,6 +267,7 @@ final class ChangeFeeds {
                 return;
             }
             Member asked = servers.current();
+            member = asked;
             unansweredSince = System.nanoTime();
             long streamId = ThreadLocalRandom.current().nextLong();
             stream = channels.subscribe(
@@ -263,6 +278,11 @@ final class ChangeFeeds {
                     response -> received(streamId, response),
                     failure -> onStreamClosed(asked, failure));
             stream.request(2);
+        }
+
+        /** Returns whether the feed is connected, carries no writes, and has nobody waiting for it. */
+        private boolean isPassive() {
+            return ignoresWrites && source != null && told.get() >= wanted.get();
         }
 
         private CompletableFuture<Long> await(long index) {

@@ -27,6 +27,9 @@ public final class ClientCounters {
     private final Map<Class<?>, LongAdder> requests = new ConcurrentHashMap<>();
 
     void sent(Request request) {
+        if (request instanceof Request.CachesProbe) {
+            return;
+        }
         requests.computeIfAbsent(request.getClass(), type -> new LongAdder()).increment();
         if (request instanceof Request.Read read) {
             remoteReads.add(read.keys().size());

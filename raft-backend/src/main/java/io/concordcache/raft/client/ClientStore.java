@@ -89,6 +89,7 @@ public final class ClientStore implements CacheStore {
     private static final long COPY_SECONDS = 600;
 
     private static final long CHUNK_SECONDS = 60;
+    private static final long CACHES_PROBE_MILLIS = 500;
 
     private final ClientSettings settings;
     private final @Nullable Tls tls;
@@ -521,6 +522,24 @@ public final class ClientStore implements CacheStore {
             }
         }
         return CacheDefinition.named(name); // the server runs 0.2.0
+    }
+
+    /** A listing also tells the end of the log, by which a feed detects that it has stalled. */
+    @Override
+    public boolean hasSameCaches(List<CacheInfo> listed) {
+        Member asked = servers.current();
+        try {
+            return !closed.get()
+                    && feeds.arePassiveOn(asked)
+                    && channels.call(asked, Request.CachesProbe.of(listed), operationTimeout())
+                                    .get(CACHES_PROBE_MILLIS, TimeUnit.MILLISECONDS)
+                            instanceof Response.Done;
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     @Override

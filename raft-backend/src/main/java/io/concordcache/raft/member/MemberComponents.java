@@ -40,6 +40,7 @@ import io.concordcache.raft.member.replica.StateExport;
 import io.concordcache.raft.member.replica.StoreDirectory;
 import io.concordcache.raft.member.replica.StoreRegistrations;
 import io.concordcache.raft.member.rpc.AppendHandler;
+import io.concordcache.raft.member.rpc.CachesProbeHandler;
 import io.concordcache.raft.member.rpc.ChangeStreams;
 import io.concordcache.raft.member.rpc.MemberService;
 import io.concordcache.raft.member.rpc.PeerHandler;
@@ -289,7 +290,8 @@ final class MemberComponents {
                                 () -> Files.isDirectory(groupDirectory())),
                         (request, caller) -> handleSettingsRequest(request),
                         (request, caller) -> request instanceof Request.Activity ? statusReporter.activity() : null,
-                        new ReadHandler(replica, consistency, reads, meters, evictor, leases)),
+                        new ReadHandler(replica, consistency, reads, meters, evictor, leases),
+                        new CachesProbeHandler(replica, () -> statusReporter.leader() != null)),
                 admin,
                 new ReplyBuffers(buffers.account(), settings.limits().valueBytes()));
     }

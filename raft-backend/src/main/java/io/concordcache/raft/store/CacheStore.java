@@ -99,6 +99,14 @@ public interface CacheStore extends AutoCloseable {
     List<CacheInfo> caches();
 
     /**
+     * Returns true if a periodic caller need not repeat the call of {@link #caches} that returned this list. Costs the cluster much less,
+     * but may overlook a recent change. False if in doubt; blocks for half a second at most.
+     */
+    default boolean hasSameCaches(List<CacheInfo> listed) {
+        return false;
+    }
+
+    /**
      * Checks that this store can serve a linearizable read now, by making one that returns no data. {@link Health} uses it.
      *
      * @param timeout replaces the operation timeout for this call

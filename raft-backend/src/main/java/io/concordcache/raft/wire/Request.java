@@ -1,6 +1,7 @@
 package io.concordcache.raft.wire;
 
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Needs;
 import io.concordcache.raft.core.Role;
@@ -287,6 +288,24 @@ public sealed interface Request {
 
     /** Lists all caches with their sizes. Linearizable. */
     record Caches() implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+        }
+    }
+
+    /** Asks whether the caches are still the same. A member responds with {@link Response.Done} if they are and it knows a leader. */
+    record CachesProbe(long digest) implements Request {
+        /** Takes the effective definitions, whose attributes name their amendments. */
+        public static CachesProbe of(List<CacheInfo> caches) {
+            long digest = 0;
+            for (CacheInfo cache : caches) {
+                digest = 31 * (31 * digest + cache.id())
+                        + cache.definition().attributes().hashCode();
+            }
+            return new CachesProbe(digest);
+        }
+
         @Override
         public void needs(Needs needs) {
             needs.anyRole();

@@ -70,7 +70,8 @@ public final class RequestCodec {
         APPEND_AND_READ,
         ACTIVITY,
         STATUS_WITH_ACTIVITY,
-        PROGRESS
+        PROGRESS,
+        CACHES_PROBE
     }
 
     private RequestCodec() {}
@@ -148,6 +149,9 @@ public final class RequestCodec {
             writeUsed(out, used);
         } else if (request instanceof Request.Fence) {
             EnumCodec.write(out, RequestTag.FENCE);
+        } else if (request instanceof Request.CachesProbe probe) {
+            EnumCodec.write(out, RequestTag.CACHES_PROBE);
+            out.writeLong(probe.digest());
         } else if (request instanceof Request.Caches) {
             EnumCodec.write(out, RequestTag.CACHES);
         } else if (request instanceof Request.Keys keys) {
@@ -289,6 +293,7 @@ public final class RequestCodec {
             case DROPPED -> new Request.Dropped(in.readLong(), in.readLong(), in.readByte() != 0);
             case USED -> readUsed(in);
             case FENCE -> new Request.Fence();
+            case CACHES_PROBE -> new Request.CachesProbe(in.readLong());
             case CACHES -> new Request.Caches();
             case KEYS ->
                 new Request.Keys(in.readLong(), EnumCodec.read(in, ReadLevel.values(), "read level"), in.readVarLong());

@@ -70,6 +70,7 @@ class RpcCodecTest {
                 new Request.Dropped(-3, 9, true),
                 new Request.Used(Map.of(7L, List.of(KEY, Bytes.EMPTY, KEY), -8L, List.of())),
                 new Request.Caches(),
+                new Request.CachesProbe(-7),
                 new Request.Fence(),
                 new Request.Keys(7, ReadLevel.EVENTUAL, 0),
                 new Request.Subscribe(7),

@@ -140,6 +140,7 @@ public final class MemberChannels implements AutoCloseable {
     private static boolean isTraced(Request request) {
         return !(request instanceof Request.Position
                 || request instanceof Request.Fence
+                || request instanceof Request.CachesProbe
                 || request instanceof Request.Used
                 || request instanceof Request.Lease
                 || request instanceof Request.ResumableLease
@@ -205,7 +206,6 @@ public final class MemberChannels implements AutoCloseable {
 
     /** Sends the request on the stream's own connection, which a load balancer keeps on one member. Ignores failures. */
     public void requestProgress(Stream of, Request.Progress request) {
-        listener.onCall(request);
         start(of.channel, request, headers(), rejection -> {}, failure -> {}).request(1);
     }
 

@@ -356,6 +356,11 @@ public final class RoutingStore implements CacheStore {
     }
 
     @Override
+    public boolean hasSameCaches(List<CacheInfo> listed) {
+        return home.hasSameCaches(listed);
+    }
+
+    @Override
     public List<CacheInfo> caches() {
         List<CacheInfo> all = home.caches();
         all.forEach(this::discover);
