@@ -193,6 +193,15 @@ final class ChangeFeeds {
         }
     }
 
+    /** Called when the log has been replaced, by a recovery or a new cluster. Does not block. */
+    void onNewLog() {
+        try {
+            scheduler.execute(() -> all.forEach(Feed::forgetLog));
+        } catch (RejectedExecutionException e) {
+            // the store is closing
+        }
+    }
+
     void close() {
         List.copyOf(all).forEach(Feed::close);
     }
@@ -243,6 +252,7 @@ final class ChangeFeeds {
         private boolean ended;
         private boolean interruptedBefore;
         private long deliveredStamp;
+        private @Nullable Member member;
 
         /** @param near the listener again if it is a near cache, which also needs log indexes; otherwise null */
         Feed(long cacheId, ChangeListener listener, @Nullable BoundedStalenessCache near) {
@@ -452,6 +462,20 @@ final class ChangeFeeds {
                 var unused = scheduler.schedule(this::open, pause, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 ended = true; // the store is closing
+            }
+        }
+
+        /** A member that was left behind never seems to lag, because its lost log is longer than the new one. */
+        private synchronized void forgetLog() {
+            deliveredStamp = 0; // the new leader's clock may be behind
+            MemberChannels.Stream old = stream;
+            if (!ended && old != null && member != null && !servers.isAdvertised(member)) {
+                stream = null;
+                told.advanceTo(-1);
+                if (near != null) {
+                    near.missed();
+                }
+                old.close();
             }
         }
 

@@ -233,7 +233,6 @@ public final class ClientStore implements CacheStore {
                 breaker);
         writes = new WritePipeline(commit, settings.limits(), settings.operationTimeout(), observers);
         reads = new RemoteReader(servers, settings.operationTimeout());
-        servers.onNewCluster(this::beganAnew);
         servers.onLoadStamp(reads::recordLoadStamp);
         HitReporter reporter = new HitReporter(servers, channels, scheduler);
         lease = settings.readLease().isZero()
@@ -249,6 +248,10 @@ public final class ClientStore implements CacheStore {
         ownWrites = lease == null || leased == null ? null : new OwnWriteCacher(servers, reads, lease, leased);
         channels.setListener(connectionListener(servers, lease));
         feeds = new ChangeFeeds(servers, channels, reads, scheduler, settings.operationTimeout(), counters);
+        servers.onNewCluster(() -> {
+            beganAnew();
+            feeds.onNewLog();
+        });
         readerContext = new NearCacheReader.Context(
                 servers,
                 channels,

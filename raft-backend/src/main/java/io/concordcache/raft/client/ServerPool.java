@@ -316,6 +316,11 @@ final class ServerPool {
         return advertised;
     }
 
+    /** Returns whether a member advertises this one's address; waits for a switch of clusters that is in progress. */
+    synchronized boolean isAdvertised(Member member) {
+        return hasAddress(advertised, member);
+    }
+
     /** Returns the addresses in use. */
     List<Member> known() {
         return known;

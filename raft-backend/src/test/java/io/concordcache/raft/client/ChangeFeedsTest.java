@@ -2,10 +2,14 @@ package io.concordcache.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.member.TextCache;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,6 +24,44 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class ChangeFeedsTest {
+    @Test
+    @Timeout(60)
+    void aFeedLeavesAMemberThatARecoveryLeftBehind() throws IOException {
+        Duration timeout = Duration.ofSeconds(5);
+        ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+        try (LocalCluster cluster = LocalCluster.start(1);
+                ServerSocket survivor = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                MemberChannels channels =
+                        new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none())) {
+            ServerPool servers = new ServerPool(cluster.members(), channels, () -> {});
+            ChangeFeeds feeds = new ChangeFeeds(
+                    servers, channels, new RemoteReader(servers, timeout), scheduler, timeout, new ClientCounters());
+            servers.onNewCluster(feeds::onNewLog);
+            feeds.open(TextCache.create(cluster.store("m1")), change -> {}, null)
+                    .opened()
+                    .join();
+            var old = (Response.ProbeResult) servers.send(new Request.Probe(null), timeout);
+
+            List<Member> left = List.of(new Member("m2", "127.0.0.1", survivor.getLocalPort()));
+            var epoch = new Response.Details(old.clusterId().recovered(), 1);
+            servers.updateMembers(
+                    left.get(0),
+                    new Response.ProbeResult(old.status(), 1, 0, true, 0, left, null, left, List.of(), epoch),
+                    System.nanoTime());
+
+            survivor.setSoTimeout(10_000);
+            for (boolean isStream = false; !isStream; ) {
+                try (Socket connection = survivor.accept()) {
+                    isStream = new String(connection.getInputStream().readNBytes(3), StandardCharsets.US_ASCII)
+                            .equals("PRI");
+                }
+            }
+            feeds.close();
+        } finally {
+            scheduler.shutdownNow();
+        }
+    }
+
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aFeedReconnectsIfTheMemberAcceptsAndNeverAnswers() throws IOException {
