@@ -61,6 +61,7 @@ final class CacheComponents<K, V> {
     final UpdatePath updates;
     final ProcessorPath<K, V> processors;
     final EventDispatcher<K, V> events;
+    final AsyncOperations<K, V> async;
     final CacheStatistics statistics;
     final boolean isPartitioned;
 
@@ -129,6 +130,7 @@ final class CacheComponents<K, V> {
         processors = new ProcessorPath<>(binding, expiry, loaderAndWriter, reads, writes);
         EventBacklogs backlogs = manager.node().shared(EventBacklogs.class, () -> new EventBacklogs(store.memory()));
         events = new EventDispatcher<>(facade, store, cacheId, binding, manager.executor(), backlogs);
+        async = new AsyncOperations<>(this, manager.deferred(), manager.asyncThreads());
         registerAll(objects.listeners());
         statistics.enable(orElse(settings.statistics(), configuration.isStatisticsEnabled()));
         try {

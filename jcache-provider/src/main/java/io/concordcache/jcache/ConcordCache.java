@@ -16,6 +16,7 @@ import io.concordcache.raft.core.Command.Returning;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.Tracing;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -26,10 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -209,47 +207,26 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         Objects.requireNonNull(keys, "the set of keys is null");
         Set<K> copy = new HashSet<>(keys);
         copy.forEach(key -> Objects.requireNonNull(key, "a key is null"));
-        try {
-            executor().execute(() -> load(copy, replaceExistingValues, completionListener));
-        } catch (RejectedExecutionException e) {
-            throw managerClosed(e);
-        }
+        Runnable load = replaceExistingValues ? () -> open.loads.reload(copy) : () -> open.loads.loadAbsent(copy);
+        open.async.loadAll(copy, load, failure -> report(failure, completionListener));
     }
 
-    private IllegalStateException managerClosed(RejectedExecutionException why) {
-        return new IllegalStateException("the cache manager of '" + name + "' is closed", why);
-    }
-
-    /** Notifies the listener of both success and failure. */
-    private void load(Set<K> keys, boolean replaceExistingValues, @Nullable CompletionListener listener) {
-        try {
-            load(keys, replaceExistingValues);
-        } catch (Throwable e) {
-            if (listener == null) {
-                LOG.warn("loadAll of cache '{}' failed, and no CompletionListener was given", name, e);
-            } else {
-                listener.onException(
-                        e instanceof CacheLoaderException known
-                                ? known
-                                : new CacheLoaderException("loadAll failed", e));
+    private void report(@Nullable Throwable failure, @Nullable CompletionListener listener) {
+        if (failure == null) {
+            if (listener != null) {
+                listener.onCompletion();
             }
-            var unused = ExceptionTranslator.userCause(e);
             return;
         }
-        if (listener != null) {
-            listener.onCompletion();
+        if (listener == null) {
+            LOG.warn("loadAll of cache '{}' failed, and no CompletionListener was given", name, failure);
+        } else {
+            listener.onException(
+                    failure instanceof CacheLoaderException known
+                            ? known
+                            : new CacheLoaderException("loadAll failed", failure));
         }
-    }
-
-    void load(Set<K> keys, boolean replaceExistingValues) {
-        events.awaitingListeners(null, () -> {
-            if (replaceExistingValues) {
-                open.loads.reload(keys);
-            } else {
-                open.loads.loadAbsent(keys);
-            }
-            return true;
-        });
+        var unused = ExceptionTranslator.userCause(failure);
     }
 
     /** Runs a call, in a span if tracing is enabled. */
@@ -257,9 +234,10 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         return call.get();
     }
 
-    /** Returns the executor for background work. */
-    Executor executor() {
-        return manager.executor();
+    /** Returns null if tracing is disabled. */
+    @Nullable
+    Tracing tracing() {
+        return null;
     }
 
     // Writing
@@ -275,7 +253,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         statistics.read(hits, misses, started);
     }
 
-    private void count(WriteResult written, long started) {
+    final void count(WriteResult written, long started) {
         statistics.put(written.isPut() ? 1 : 0, started);
     }
 
@@ -283,7 +261,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         recordReads(written.existed() ? 1 : 0, written.existed() ? 0 : 1, started);
     }
 
-    private void countFound(@Nullable V found, long started) {
+    final void countFound(@Nullable V found, long started) {
         recordReads(found == null ? 0 : 1, found == null ? 1 : 0, started);
     }
 
@@ -602,6 +580,25 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         return existed;
     }
 
+    /**
+     * Like {@link #invalidate} for all keys that match. Reads every key of the cache, but no value, and is not atomic: an entry written
+     * meanwhile may remain, and after a failure only some may have been removed. Keys written by an incompatible version of their class
+     * cannot be tested, and are removed.
+     *
+     * <p>From feature level 2, all loads of this cache that are in flight on any node are refused, whether or not their keys match.
+     *
+     * @param keyPredicate runs in the calling thread; its exceptions are not wrapped
+     * @return the number of entries removed
+     */
+    public long invalidateIf(Predicate<? super K> keyPredicate) {
+        checkOpen();
+        Objects.requireNonNull(keyPredicate, "the predicate is null");
+        long started = statistics.start();
+        int removed = events.awaitingListeners(null, () -> writes.invalidateIf(keyPredicate));
+        statistics.removed(removed, started);
+        return removed;
+    }
+
     /** Returns the load statistics of this cache instance. Does not block. */
     public LoadStatistics loadStatistics() {
         LoadCounters loads = open.client.loads();
@@ -690,32 +687,31 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         return written.applied();
     }
 
-    /** Runs {@link #get} on a thread of the cache manager. The stage completes with null if there is no value. */
+    /**
+     * Like {@link #get(Object)}, but asynchronous as described for {@link #putAsync}. The stage completes with null if there is no value.
+     */
     public CompletionStage<@Nullable V> getAsync(K key) {
-        return runAsync(() -> get(key));
+        return open.async.get(key);
     }
 
-    /** Runs {@link #put(Object, Object)} on a thread of the cache manager. */
+    /**
+     * Like {@link #put(Object, Object)}, but does not wait for the store. Do not modify the key or the value until the stage completes.
+     *
+     * <p>The asynchronous calls of this cache instance apply in call order for each key; a failed call does not stop later ones. Synchronous
+     * calls do not wait for them. The stage completes on a thread of the cache manager, where dependent actions may block.
+     *
+     * <p>While 8,192 calls or 16 MB of keys and values are pending, a call blocks for up to the operation timeout. If there is still no room,
+     * its stage fails with {@link CacheUnavailableException}.
+     *
+     * @throws IllegalStateException if the cache is closed; the stage reports all other failures
+     */
     public CompletionStage<Void> putAsync(K key, V value) {
-        return runAsync(() -> {
-                    put(key, value);
-                    return true;
-                })
-                .thenAccept(done -> {});
+        return open.async.put(key, value);
     }
 
-    /** Runs {@link #remove(Object)} on a thread of the cache manager. */
+    /** Like {@link #remove(Object)}, but asynchronous as described for {@link #putAsync}. */
     public CompletionStage<Boolean> removeAsync(K key) {
-        return runAsync(() -> remove(key));
-    }
-
-    private <T extends @Nullable Object> CompletionStage<T> runAsync(Supplier<T> call) {
-        open.checkOpen();
-        try {
-            return CompletableFuture.supplyAsync(call, executor());
-        } catch (RejectedExecutionException e) {
-            throw managerClosed(e);
-        }
+        return open.async.remove(key);
     }
 
     // Managing

@@ -1,5 +1,6 @@
 package io.concordcache.jcache;
 
+import io.concordcache.jcache.async.AsyncThreads;
 import io.concordcache.jcache.management.CacheBeans;
 import io.concordcache.jcache.operation.ExceptionTranslator;
 import io.concordcache.jcache.operation.ExpiryEvaluator;
@@ -73,6 +74,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private final Set<String> homeOnly = ConcurrentHashMap.newKeySet();
     private final PendingStore pendingStore;
     private final ExecutorService executor;
+    private final AsyncThreads asyncThreads;
     private final ManagerCleanup cleanup;
     private final Map<String, CacheComponents<?, ?>> caches = new ConcurrentHashMap<>();
     private final Set<String> everOpened = ConcurrentHashMap.newKeySet();
@@ -95,6 +97,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         this.settings = settings;
         this.pendingStore = opening;
         this.executor = newExecutor();
+        this.asyncThreads = new AsyncThreads(executor, settings.node().operationTimeout());
         this.cleanup = new ManagerCleanup(opening, executor, uri.toString());
         CacheBeans.registerCleanup(this, cleanup::closeAbandoned);
     }
@@ -152,6 +155,10 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
 
     private static DefinitionPoller poller(NodeRegistry.Node node) {
         return node.shared(DefinitionPoller.class, () -> new DefinitionPoller(node.store()));
+    }
+
+    AsyncThreads asyncThreads() {
+        return asyncThreads;
     }
 
     ExecutorService executor() {

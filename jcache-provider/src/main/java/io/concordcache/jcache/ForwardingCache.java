@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.cache.CacheException;
 import javax.cache.configuration.CacheEntryListenerConfiguration;
 import javax.cache.configuration.Configuration;
@@ -39,7 +40,7 @@ public abstract non-sealed class ForwardingCache<K, V> extends ConcordCache<K, V
         });
     }
 
-    /** Retries once if the operation finds the cache destroyed. Blocks only to open the cache. */
+    /** Retries once if the operation finds the cache destroyed. A retry is a new call in the order of its key. */
     private <T extends @Nullable Object> CompletionStage<T> callAsync(
             Function<ConcordCache<K, V>, CompletionStage<T>> operation) {
         try {
@@ -200,6 +201,11 @@ public abstract non-sealed class ForwardingCache<K, V> extends ConcordCache<K, V
     @Override
     public boolean invalidate(K key) {
         return call(cache -> cache.invalidate(key));
+    }
+
+    @Override
+    public long invalidateIf(Predicate<? super K> keyPredicate) {
+        return call(cache -> cache.invalidateIf(keyPredicate));
     }
 
     @Override

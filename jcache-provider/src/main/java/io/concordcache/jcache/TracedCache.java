@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.cache.processor.EntryProcessor;
 import javax.cache.processor.EntryProcessorResult;
@@ -69,8 +69,8 @@ final class TracedCache<K, V> extends ConcordCache<K, V> {
     }
 
     @Override
-    Executor executor() {
-        return tracing.carrying(super.executor());
+    Tracing tracing() {
+        return tracing;
     }
 
     @Override
@@ -96,6 +96,11 @@ final class TracedCache<K, V> extends ConcordCache<K, V> {
     }
 
     @Override
+    public long invalidateIf(Predicate<? super K> keyPredicate) {
+        return traced("removeAll", () -> super.invalidateIf(keyPredicate));
+    }
+
+    @Override
     public Map<K, V> getAll(Set<? extends K> keys) {
         return traced("getAll", () -> super.getAll(keys));
     }
@@ -107,11 +112,6 @@ final class TracedCache<K, V> extends ConcordCache<K, V> {
             tracing.found(found ? 1 : 0, found ? 0 : 1);
             return found;
         });
-    }
-
-    @Override
-    void load(Set<K> keys, boolean replaceExistingValues) {
-        traced("loadAll", () -> super.load(keys, replaceExistingValues));
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.cache.Cache;
+import javax.cache.configuration.FactoryBuilder.SingletonFactory;
 import javax.cache.integration.CacheLoaderException;
 import javax.cache.integration.CompletionListenerFuture;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,7 @@ class GuardedLoadsTest extends RolesFixture {
                 "remove", () -> there.remove("k"),
                 "removeAll(keys)", () -> there.removeAll(Set.of("k", "other")),
                 "removeAll()", () -> there.removeAll(),
+                "invalidateIf", () -> there.invalidateIf("k"::equals),
                 "clear", () -> there.clear(),
                 "put that expires",
                         () -> {
@@ -101,6 +103,17 @@ class GuardedLoadsTest extends RolesFixture {
         assertThat(cached("k")).isEqualTo(2);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void invalidateIfRemovesMatchingKeysWithoutTheWriter(Role role) {
+        open(role, JCacheFixture.types().writeThrough(new SingletonFactory<>(database)));
+        there.putAll(Map.of("a1", 1, "a2", 2, "b", 3));
+
+        assertThat(here.invalidateIf(key -> key.startsWith("a"))).isEqualTo(2);
+        assertThat(there.getAll(Set.of("a1", "a2", "b"))).containsOnlyKeys("b");
+        assertThat(database.rows).containsKeys("a1", "a2");
+    }
+
     /** Shows that these tests can detect a stale value. */
     @Test
     void atFeatureLevel1TheStaleValueStays() {
@@ -113,6 +126,8 @@ class GuardedLoadsTest extends RolesFixture {
             });
 
             assertThat(List.of(cache.get("k"), cache.get("k"))).containsExactly(1, 1);
+            assertThat(((ConcordCache<String, Integer>) cache).invalidateIf("k"::equals))
+                    .isEqualTo(1);
         }
     }
 

@@ -166,6 +166,25 @@ class PartitionedCacheTest {
     }
 
     @Test
+    void asynchronousCallsApplyInCallOrder() {
+        open(types());
+        AsyncCallsTest.callInOrder(here, 100).run();
+    }
+
+    @Test
+    void invalidateIfRemovesEntriesAndRefusesLoadsOnEveryShard() {
+        open(types());
+        here.putAll(ENTRIES);
+        assertThat(there.invalidateIf(key -> !key.equals("k0"))).isEqualTo(KEYS.size() - 1);
+        assertThat(here.remove("k0")).isTrue();
+        assertThat(here.getAll(KEYS)).isEmpty();
+
+        List<Load<Integer>> loads = KEYS.stream().map(here::beginLoad).toList();
+        assertThat(there.invalidateIf(KEYS::contains)).isZero();
+        assertThat(loads).noneMatch(load -> load.store(1));
+    }
+
+    @Test
     void concurrentProcessorsLoseNoUpdate() throws Exception {
         open(types());
         List<Call<Boolean>> calls = new ArrayList<>();

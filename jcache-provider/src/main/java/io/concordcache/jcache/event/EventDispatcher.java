@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -62,6 +63,9 @@ public final class EventDispatcher<K, V> {
     private final Queue<Change> queue = new ConcurrentLinkedQueue<>();
     /** The number of changes received; written only by the apply thread. */
     private final AtomicLong received = new AtomicLong();
+
+    /** Whether a delivery task has yet to start, so that a burst of changes does not start a thread each. */
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     private final DeadlockAwareLock delivery = new DeadlockAwareLock();
     private volatile boolean anySynchronous;
@@ -234,10 +238,13 @@ public final class EventDispatcher<K, V> {
 
     private void deliverSoon() {
         try {
-            executor.execute(this::deliverQueued);
+            if (isScheduled.compareAndSet(false, true)) {
+                executor.execute(this::deliverQueued);
+            }
         } catch (RejectedExecutionException e) {
             LOG.debug("the cache is closing; its listeners receive no more events");
         } catch (OutOfMemoryError e) {
+            isScheduled.set(false);
             // Usually caused by too many threads. The apply thread must survive it.
             LOG.error(
                     "cannot start a thread for the listeners of cache '{}'; delivery resumes with the next change",
@@ -277,6 +284,21 @@ public final class EventDispatcher<K, V> {
         T result = write.get();
         awaitDelivery(mark, bytes);
         return result;
+    }
+
+    /** Returns the wait of {@link #awaitingListeners} for a write that starts now; null without synchronous listeners. */
+    public @Nullable Runnable listenerWait(Object key) {
+        if (!anySynchronous) {
+            return null;
+        }
+        long mark = received.get();
+        Bytes bytes = binding.key(key);
+        return () -> awaitDelivery(mark, bytes);
+    }
+
+    /** Returns whether this thread is calling synchronous listeners. */
+    public boolean isDelivering() {
+        return delivery.isHeldByCurrentThread();
     }
 
     /**
@@ -320,6 +342,7 @@ public final class EventDispatcher<K, V> {
     }
 
     private void deliverQueued() {
+        isScheduled.set(false);
         if (queue.isEmpty() || !delivery.tryEnter()) {
             return; // the lock holder checks the queue again after unlocking
         }

@@ -36,7 +36,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,9 @@ public final class CacheClient {
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final int MAX_SLOW_STEPS = 32;
+
+    /** The keys of one command while a cache is emptied. */
+    private static final int SWEEP_CHUNK = 1_000;
 
     private final CacheStore store;
     private final long cacheId;
@@ -269,6 +274,15 @@ public final class CacheClient {
         }
     }
 
+    /** See {@link EntryReader#getAllAsync}. Fails early, to leave time for the blocking read, which can change servers. */
+    @Nullable
+    CompletableFuture<List<@Nullable Entry>> attemptGet(Bytes key) {
+        CompletableFuture<List<@Nullable Entry>> attempt = reader.getAllAsync(List.of(key), level);
+        return attempt == null
+                ? null
+                : attempt.copy().orTimeout(store.operationTimeout().toNanos() / 4, TimeUnit.NANOSECONDS);
+    }
+
     /** See {@link EntryReader#revision}. */
     long revision(Bytes key) {
         return reader.revision(key);
@@ -345,6 +359,25 @@ public final class CacheClient {
                 };
         LegacyKeyResolver known = names;
         return known == null ? all : known.distinct(all);
+    }
+
+    /** Passes the matching keys of a linearizable scan to a removal, in chunks. Returns the sum of its results. */
+    int sweep(Predicate<Bytes> matches, ToIntFunction<List<Bytes>> removal) {
+        return call(() -> {
+            int removed = 0;
+            List<Bytes> chunk = new ArrayList<>();
+            for (Iterator<Bytes> all = store.keys(cacheId, ReadLevel.LINEARIZABLE); all.hasNext(); ) {
+                Bytes key = all.next();
+                if (matches.test(key)) {
+                    chunk.add(key);
+                }
+                if (chunk.size() == SWEEP_CHUNK) {
+                    removed += removal.applyAsInt(chunk);
+                    chunk.clear();
+                }
+            }
+            return removed + (chunk.isEmpty() ? 0 : removal.applyAsInt(chunk));
+        });
     }
 
     /** Installs and returns the resolver for a cache whose equal keys may have several encodings. */

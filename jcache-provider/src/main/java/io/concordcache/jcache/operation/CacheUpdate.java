@@ -8,10 +8,7 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.store.ReadLevel;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  * and fail like writes. See docs/adr/0041-transactions.md.
  */
 public abstract sealed class CacheUpdate permits SoftLockedUpdate, UnlockedUpdate {
-    /** The keys of one command while a cache is emptied. */
-    private static final int CHUNK = 1_000;
-
     /** A value that is stored unless somebody else has changed its key after the load timestamp. */
     public record Fill(Bytes value, long stamp) {}
 
@@ -139,21 +133,7 @@ public abstract sealed class CacheUpdate permits SoftLockedUpdate, UnlockedUpdat
 
     /** Passes the keys of all entries that are not kept to a removal, in chunks. Returns the sum of its results. */
     final int sweep(ToIntFunction<List<Bytes>> removal) {
-        return client.call(() -> {
-            int removed = 0;
-            List<Bytes> chunk = new ArrayList<>();
-            for (Iterator<Bytes> all = client.store().keys(client.cacheId(), ReadLevel.LINEARIZABLE); all.hasNext(); ) {
-                Bytes key = all.next();
-                if (!kept.contains(key)) {
-                    chunk.add(key);
-                }
-                if (chunk.size() == CHUNK) {
-                    removed += removal.applyAsInt(chunk);
-                    chunk.clear();
-                }
-            }
-            return removed + (chunk.isEmpty() ? 0 : removal.applyAsInt(chunk));
-        });
+        return client.sweep(key -> !kept.contains(key), removal);
     }
 
     final int removeNow(List<Bytes> some) {

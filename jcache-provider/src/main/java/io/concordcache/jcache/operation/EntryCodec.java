@@ -92,12 +92,26 @@ public final class EntryCodec<K, V> {
         return locate(forms(key));
     }
 
+    /** Like {@link #key}, but returns null instead of querying the store. */
+    public @Nullable Bytes keyIfKnown(Object key) {
+        if (key instanceof String || names == null) {
+            return key(key);
+        }
+        KeyMarshaller.Encodings all = encodings(key);
+        return !all.mayHaveMore() && hasOneForm(all) && !hasSeenLegacyNames() ? Bytes.wrap(all.stored()) : null;
+    }
+
     /** Returns the hash slot of a key's canonical encoding, which equal keys share. Does not block. */
     public int slotOf(Object key) {
+        return SlotSet.slotOf(canonicalKey(key));
+    }
+
+    /** Returns the encoding that equal keys share. Does not block. */
+    public Bytes canonicalKey(Object key) {
         check(key, keyType, "key");
         byte[] bytes = marshal(keyMarshaller, key, "key").unwrap();
         boolean mayBeLegacy = keyMarshaller instanceof KeyMarshaller keys && !keys.isCanonical();
-        return SlotSet.slotOf(Bytes.wrap(mayBeLegacy ? ((KeyMarshaller) keyMarshaller).canonical(bytes) : bytes));
+        return Bytes.wrap(mayBeLegacy ? ((KeyMarshaller) keyMarshaller).canonical(bytes) : bytes);
     }
 
     /** Adapts the lookup of keys to the cache's definition. */
@@ -121,24 +135,30 @@ public final class EntryCodec<K, V> {
     }
 
     KeyForms forms(Object key) {
-        check(key, keyType, "key");
-        KeyMarshaller.Encodings all;
-        try {
-            all = ((KeyMarshaller) keyMarshaller).encodings(key);
-        } catch (MarshalException e) {
-            throw rejected("key", e);
-        }
+        KeyMarshaller.Encodings all = encodings(key);
         if (all.mayHaveMore()) {
             Objects.requireNonNull(names).scanForRareNames();
         }
         Bytes stored = Bytes.wrap(all.stored());
         return new KeyForms(
                 stored,
-                all.isUnique()
-                                || (hasCanonicalKeys()
-                                        && Objects.requireNonNull(names).skipsDerivedNames())
+                hasOneForm(all)
                         ? List.of(stored)
                         : all.all().stream().map(Bytes::wrap).toList());
+    }
+
+    private KeyMarshaller.Encodings encodings(Object key) {
+        check(key, keyType, "key");
+        try {
+            return ((KeyMarshaller) keyMarshaller).encodings(key);
+        } catch (MarshalException e) {
+            throw rejected("key", e);
+        }
+    }
+
+    private boolean hasOneForm(KeyMarshaller.Encodings all) {
+        return all.isUnique()
+                || (hasCanonicalKeys() && Objects.requireNonNull(names).skipsDerivedNames());
     }
 
     /** Returns the encoding under which the entry is or will be stored. Queries the store if there can be several. */

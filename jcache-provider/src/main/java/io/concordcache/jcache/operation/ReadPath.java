@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Performs the reads of one cache, including access expiry (JSR-107 chapter 6). The caller records the statistics. */
@@ -70,11 +73,39 @@ public final class ReadPath<K, V> {
             K key, NearCache.Lookup<V> lookup, @Nullable ReadLevel level, @Nullable HitListener<K> hits) {
         Bytes bytes = lookup.bytes();
         long revision = near == null ? EntryReader.NO_REVISION : client.revision(bytes);
-        Entry entry = client.get(bytes, level);
+        return found(key, lookup, revision, client.get(bytes, level), hits);
+    }
+
+    /**
+     * Begins a {@link #find} without blocking. Completes, possibly on a store thread, with the rest of it: that decodes the entry, and first
+     * reads it if it could not be fetched.
+     *
+     * @param bytes the bytes of the key; null to fetch nothing
+     */
+    public CompletableFuture<Supplier<@Nullable V>> prefetch(
+            K key, @Nullable Bytes bytes, @Nullable HitListener<K> hits) {
+        Supplier<@Nullable V> blocking = () -> find(key, null, hits);
+        CompletableFuture<List<@Nullable Entry>> attempt = bytes == null ? null : client.attemptGet(bytes);
+        if (attempt == null) {
+            return CompletableFuture.completedFuture(blocking);
+        }
+        return attempt.handle((entries, failure) -> {
+            Supplier<@Nullable V> fetched = () -> {
+                NearCache.Lookup<V> lookup = lookup(key);
+                return Objects.equals(lookup.bytes(), bytes)
+                        ? found(key, lookup, EntryReader.NO_REVISION, entries.get(0), hits)
+                        : blocking.get();
+            };
+            return failure == null ? fetched : blocking;
+        });
+    }
+
+    private @Nullable V found(
+            K key, NearCache.Lookup<V> lookup, long revision, @Nullable Entry entry, @Nullable HitListener<K> hits) {
         if (entry != null) {
-            notifyHit(hits, key, bytes, entry.version());
+            notifyHit(hits, key, lookup.bytes(), entry.version());
             V value = accessed(lookup, revision, entry);
-            access.awaitIfUrgent(bytes);
+            access.awaitIfUrgent(lookup.bytes());
             return value;
         }
         if (near != null) {

@@ -21,9 +21,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.cache.Cache;
 import javax.cache.integration.CacheWriterException;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +101,22 @@ public final class WritePath<K, V> {
      */
     private WriteResult write(Bytes key, Condition when, Mutation then, Returning returning) {
         return WriteResult.of(client.write(new Command.Write(client.cacheId(), key, when, then, returning, 0)));
+    }
+
+    /**
+     * Sends a put, or a removal if the value is null, without waiting. Completes and fails like a submitted command. An empty result
+     * means that nothing was applied, and that the blocking method must be used.
+     */
+    public CompletableFuture<Optional<WriteResult>> attempt(Bytes key, @Nullable Bytes value) {
+        if (loaderAndWriter.writesThrough() || (value != null && expiry.isEvaluatedLocally())) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        Mutation then = value == null ? Mutation.REMOVE : new Mutation.Put(value, expiry.forAny());
+        return client.submit(new Command.Write(client.cacheId(), key, Condition.ANY, then, Returning.NOTHING, 0))
+                .thenApply(outcomes -> Optional.of(outcomes.get(0))
+                        .filter(outcome -> outcome.status() != Outcome.Status.LOCKED
+                                && outcome.status() != Outcome.Status.NO_CACHE)
+                        .map(WriteResult::of));
     }
 
     /** Stores a value. */
@@ -232,6 +251,18 @@ public final class WritePath<K, V> {
         for (int from = 0; from < all.size(); from += CHUNK) {
             var unused = drop(all.subList(from, Math.min(all.size(), from + CHUNK)));
         }
+    }
+
+    /** Like {@link #invalidate} for the keys that match or cannot be decoded; returns the number of entries. */
+    public int invalidateIf(Predicate<? super K> predicate) {
+        // An earlier load is either refused by the fence, or stored before it and so found by the scan.
+        fenceLoads();
+        return client.sweep(
+                bytes -> {
+                    K key = binding.findKey(bytes);
+                    return key == null || predicate.test(key);
+                },
+                this::drop);
     }
 
     public boolean writesThrough() {

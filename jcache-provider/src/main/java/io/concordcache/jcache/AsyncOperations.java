@@ -1,0 +1,147 @@
+package io.concordcache.jcache;
+
+import io.concordcache.jcache.async.AsyncThreads;
+import io.concordcache.jcache.async.CallScheduler;
+import io.concordcache.jcache.async.CallScheduler.Call;
+import io.concordcache.jcache.operation.WritePath.WriteResult;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command.Returning;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The asynchronous operations of one cache. Each makes an attempt that holds no thread if it can, and otherwise takes the blocking path on
+ * a bounded executor. Thread-safe.
+ */
+final class AsyncOperations<K, V> {
+    /** The assumed size of a key that has not been marshalled. */
+    private static final long KEY_BYTES = 64;
+
+    private final CacheComponents<K, V> cache;
+    private final DeferredInvalidations deferred;
+    private final CallScheduler scheduler;
+
+    AsyncOperations(CacheComponents<K, V> cache, DeferredInvalidations deferred, AsyncThreads threads) {
+        this.cache = cache;
+        this.deferred = deferred;
+        this.scheduler = new CallScheduler(
+                cache.facade.getName(), threads, cache.client.store().operationTimeout(), cache.events::isDelivering);
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> run(
+            String operation, Function<Call, CompletableFuture<T>> start) {
+        cache.checkOpen();
+        CompletableFuture<T> result = new CompletableFuture<>();
+        scheduler.newCall(operation, cache.facade.tracing()).run(start, (value, failure) -> {
+            if (failure == null) {
+                result.complete(value);
+            } else {
+                result.completeExceptionally(new CompletionException(failure));
+            }
+        });
+        return result;
+    }
+
+    /** Returns the bytes of a key; null if the store must be asked for them, or deferred invalidations must be sent first. */
+    private @Nullable Bytes keyForAttempt(K key) {
+        cache.checkOpen();
+        return deferred.hasPending() ? null : cache.binding.keyIfKnown(key);
+    }
+
+    CompletableFuture<@Nullable V> get(K key) {
+        return this.<@Nullable V>run(
+                "get", call -> call.<@Nullable V>read(cache.binding.canonicalKey(key), () -> read(call, key)));
+    }
+
+    private CompletableFuture<@Nullable V> read(Call call, K key) {
+        long started = cache.statistics.start();
+        Bytes bytes = keyForAttempt(key);
+        return cache.reads
+                .prefetch(key, bytes, cache.refreshByLoader)
+                .<@Nullable V>thenCompose(rest -> call.<@Nullable V>blocking(() -> {
+                    if (bytes == null) {
+                        cache.facade.checkOpen(key);
+                    }
+                    V value = rest.get();
+                    cache.facade.countFound(value, started);
+                    return value;
+                }))
+                .<@Nullable V>thenCompose(value -> value == null && cache.reads.mayLoad()
+                        ? this.<@Nullable V>change(call, key, () -> cache.loads.readThrough(key))
+                        : CompletableFuture.<@Nullable V>completedFuture(value));
+    }
+
+    CompletableFuture<Void> put(K key, V value) {
+        return run("put", call -> {
+            Bytes id = cache.binding.canonicalKey(key);
+            Bytes stored = cache.binding.value(value);
+            return call.write(id, stored.length(), () -> {
+                long started = cache.statistics.start();
+                return write(call, key, stored, () -> cache.writes.put(key, value, Returning.NOTHING))
+                        .thenAccept(written -> cache.facade.count(written, started));
+            });
+        });
+    }
+
+    CompletableFuture<Boolean> remove(K key) {
+        return run(
+                "remove",
+                call -> call.write(cache.binding.canonicalKey(key), 0, () -> {
+                    long started = cache.statistics.start();
+                    return write(call, key, null, () -> cache.writes.remove(key, Returning.NOTHING))
+                            .thenApply(written -> {
+                                cache.statistics.removed(written.existed() ? 1 : 0, started);
+                                return written.existed();
+                            });
+                }));
+    }
+
+    /** @param value null to remove the entry */
+    private CompletableFuture<WriteResult> write(
+            Call call, K key, @Nullable Bytes value, Supplier<WriteResult> blocking) {
+        Bytes bytes = keyForAttempt(key);
+        if (bytes == null) {
+            return change(call, key, blocking);
+        }
+        Runnable listeners = cache.events.listenerWait(key);
+        return cache.writes
+                .attempt(bytes, value)
+                .thenComposeAsync(
+                        written -> written.isPresent()
+                                ? call.afterListeners(listeners, written.get())
+                                : change(call, key, blocking),
+                        call.steps());
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the nested future is flattened
+    private <T extends @Nullable Object> CompletableFuture<T> change(Call call, K key, Supplier<T> blocking) {
+        return call.withCallbacks(() -> {
+                    cache.facade.checkOpen(key);
+                    Runnable listeners = cache.events.listenerWait(key);
+                    return call.afterListeners(listeners, blocking.get());
+                })
+                .thenCompose(result -> result);
+    }
+
+    /** @param listener receives the failure or null, never on the calling thread */
+    void loadAll(Set<K> keys, Runnable load, Consumer<@Nullable Throwable> listener) {
+        scheduler
+                .newCall("loadAll", cache.facade.tracing())
+                .run(
+                        call -> call.afterWrites(
+                                () -> keys.stream()
+                                        .map(cache.binding::canonicalKey)
+                                        .toList(),
+                                KEY_BYTES * keys.size(),
+                                () -> call.withCallbacks(() -> cache.events.awaitingListeners(null, () -> {
+                                    load.run();
+                                    return true;
+                                }))),
+                        (done, failure) -> listener.accept(failure));
+    }
+}
