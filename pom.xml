@@ -60,8 +60,12 @@
     <test.sample.divisor>20</test.sample.divisor>
     <!-- Whether to skip the repeated runs with the other supported versions of Hibernate and Spring Boot. -->
     <test.other-versions.skip>true</test.other-versions.skip>
+    <!-- The tags of those runs. They ignore -Dgroups, because the default tier has run none of their tests. -->
+    <test.other-versions.groups>any() | none()</test.other-versions.groups>
     <!-- Test JVMs are short-lived: the optimizing JIT compiler would double their CPU time. -->
-    <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm.tuning>
+    <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC ${test.jvm.pages}</test.jvm.tuning>
+    <!-- Set by .ci/run where the kernel offers huge pages. -->
+    <test.jvm.pages/>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
     <!-- The automatic module name; each published module overrides it. -->

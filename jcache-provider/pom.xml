@@ -16,6 +16,8 @@
 
   <properties>
     <module.name>io.concordcache.jcache</module.name>
+    <!-- most modules wait for this one, and many of its tests for timeouts -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

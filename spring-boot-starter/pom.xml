@@ -253,6 +253,13 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>full</id>
+      <properties>
+        <!-- many slow tests wait for timeouts -->
+        <forkCount>2</forkCount>
+      </properties>
+    </profile>
   </profiles>
 
   <build>
@@ -305,9 +312,9 @@
             <configuration>
               <reportNameSuffix>4</reportNameSuffix>
               <skip>${test.other-versions.skip}</skip>
-              <!-- all tests, whatever -Dgroups selects: the default tier has run none of them -->
-              <groups>any() | none()</groups>
+              <groups>${test.other-versions.groups}</groups>
               <excludes>
+                <exclude>**/*$*</exclude>
                 <!-- these do not depend on the version of Spring Boot -->
                 <exclude>**/ThreeMembersTest.java</exclude>
                 <exclude>**/RuleCanaryTest.java</exclude>

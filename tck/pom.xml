@@ -128,6 +128,8 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- the tests mostly wait for the TCK's own sockets -->
+          <forkCount>2</forkCount>
           <dependenciesToScan>
             <dependency>javax.cache:cache-tests</dependency>
           </dependenciesToScan>
@@ -178,6 +180,8 @@
             </goals>
             <configuration>
               <reportsDirectory>${project.build.directory}/shards-reports</reportsDirectory>
+              <!-- TckShards reports on one cluster -->
+              <forkCount>1</forkCount>
               <systemPropertyVariables>
                 <tck.store>shards</tck.store>
                 <tck.reports>${project.build.directory}</tck.reports>

@@ -147,8 +147,7 @@
             <configuration>
               <reportNameSuffix>oldest</reportNameSuffix>
               <skip>${test.other-versions.skip}</skip>
-              <!-- all tests, whatever -Dgroups selects: the default tier has run none of them -->
-              <groups>any() | none()</groups>
+              <groups>${test.other-versions.groups}</groups>
               <includes>
                 <include>**/ThreeInstancesTest.java</include>
               </includes>

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs a quarter of {@code faults/run --quick} as part of the build. */
 @Tag("system")
+@Tag("exclusive")
 class FaultRunIT {
     private static final int RATE = 2_400;
     /** Longer than the command's limit, because other modules are tested concurrently. */

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 @Tag("sampled")
 @Timeout(7_200)
+@Tag("exclusive")
 class StaleLoadsIT {
     private static final long READS = SampleSize.of("stale.reads", 1_000_000);
     /** At full size, each kind of fault occurs. */
@@ -69,6 +70,7 @@ class StaleLoadsIT {
     }
 
     @Test
+    @Tag("long")
     void withoutTheGuardAStaleReadIsFoundWithinAMinute() throws IOException {
         try (StaleLoadRun run = newRun("canary")) {
             SharedVersionLedger ledger = run.ledger();

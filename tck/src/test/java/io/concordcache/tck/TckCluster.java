@@ -1,5 +1,6 @@
 package io.concordcache.tck;
 
+import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
@@ -7,8 +8,6 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,21 +83,7 @@ public final class TckCluster implements LauncherSessionListener {
     }
 
     private static List<Member> members() {
-        List<ServerSocket> sockets = new ArrayList<>();
-        List<Member> members = new ArrayList<>();
-        try {
-            for (int i = 1; i <= 3; i++) {
-                ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                sockets.add(socket);
-                members.add(new Member("m" + i, "127.0.0.1", socket.getLocalPort()));
-            }
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return members;
+        return LocalCluster.freeMembers("m1", "m2", "m3");
     }
 
     private static String text(List<Member> members) {

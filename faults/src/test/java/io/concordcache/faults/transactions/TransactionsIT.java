@@ -82,6 +82,7 @@ class TransactionsIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void withoutSoftLocksAKillLeavesAStaleEntry(Framework framework) throws Exception {
         Path output = OUTPUT.resolve(framework.name().toLowerCase(Locale.ROOT) + "-canary");
         try (Deployment deployment = new Deployment(framework, table.url(), output)) {

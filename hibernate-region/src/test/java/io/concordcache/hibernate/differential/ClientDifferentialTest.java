@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Runs without the query cache, as Hibernate does by default. */
 @Tag("slow")
+@Tag("one-version")
 class ClientDifferentialTest extends DifferentialContract {
     @Override
     List<? extends CacheStore> startStores() throws IOException {

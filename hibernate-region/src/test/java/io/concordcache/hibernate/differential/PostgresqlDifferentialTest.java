@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One node is a member, and the other its client. */
 @Tag("system")
+@Tag("one-version")
 class PostgresqlDifferentialTest extends DifferentialContract {
     private static final String ADDRESS =
             "127.54.0." + (1 + ProcessHandle.current().pid() % 250);

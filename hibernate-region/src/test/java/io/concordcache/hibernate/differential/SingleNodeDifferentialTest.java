@@ -5,7 +5,9 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class SingleNodeDifferentialTest extends DifferentialContract {
     @Override
     List<? extends CacheStore> startStores() {

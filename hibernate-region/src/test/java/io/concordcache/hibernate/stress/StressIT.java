@@ -75,6 +75,7 @@ class StressIT {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("long")
     void aDisabledSafeguardIsDetected(Canary canary) throws Exception {
         StressCluster applications = open(Database.H2, canary);
         List<String> wrong = List.of();

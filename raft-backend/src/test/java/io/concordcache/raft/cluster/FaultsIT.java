@@ -95,6 +95,7 @@ class FaultsIT extends FaultsFixture {
 
     /** Canary: {@code SESSION} reads skip the read barrier. */
     @Test
+    @Tag("long")
     void withoutTheReadBarrierStaleReadsAreDetected() {
         assertThat(readOnCutOffLeader("SESSION", 1)).isNotEmpty();
     }

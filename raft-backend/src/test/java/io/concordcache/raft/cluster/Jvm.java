@@ -12,7 +12,9 @@ public final class Jvm {
     /** The inherited options. */
     public static List<String> tuning() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> option.startsWith("-XX:TieredStopAtLevel") || option.equals("-XX:+UseSerialGC"))
+                .filter(option -> option.startsWith("-XX:TieredStopAtLevel")
+                        || option.equals("-XX:+UseSerialGC")
+                        || option.equals("-XX:+UseTransparentHugePages"))
                 .toList();
     }
 

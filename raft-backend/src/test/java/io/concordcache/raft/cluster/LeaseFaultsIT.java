@@ -170,6 +170,7 @@ class LeaseFaultsIT extends FaultsFixture {
 
     /** Canary: a paused member reads its replica without a lease. */
     @Test
+    @Tag("long")
     void withoutALeaseStaleReadsAreDetected() throws Exception {
         History history = new History();
         history.begin("EVENTUAL");

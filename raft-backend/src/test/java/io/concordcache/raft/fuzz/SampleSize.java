@@ -2,7 +2,7 @@ package io.concordcache.raft.fuzz;
 
 /**
  * How many seeds or inputs a randomized test tries. The default tier tries the first twentieth, {@code -Pfull} all of them. A test
- * that uses this has the tag {@code sampled}, by which the gate runs it again with a tenth of them.
+ * that uses this has the tag {@code sampled}, by which the long tier runs it with all of them. The gate tries a tenth.
  */
 public final class SampleSize {
     private static final long DIVISOR = Long.getLong("test.sample.divisor", 1);

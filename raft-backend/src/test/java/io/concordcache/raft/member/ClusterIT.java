@@ -83,6 +83,7 @@ class ClusterIT {
 
     /** Otherwise it would rely on outdated match indexes of its followers. */
     @Test
+    @Tag("slow")
     void aRestartedLeaderForgetsItsFollowers() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore leader = cluster.store(cluster.leader());

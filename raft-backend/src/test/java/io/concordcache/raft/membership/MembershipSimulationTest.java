@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("sampled")
@@ -65,8 +65,9 @@ class MembershipSimulationTest {
         assertThat(bootstrappedAgain.sum()).as("runs with a second bootstrap").isGreaterThanOrEqualTo(SEEDS / 20);
     }
 
-    private static boolean finds(SimulatedPolicies rules, BrokenPromise broken, Set<Kind> kinds) {
-        return LongStream.range(0, 20_000).anyMatch(seed -> {
+    /** The search starts at a seed that is known to find the violation, and goes on if a change of the simulation has moved it. */
+    private static boolean finds(SimulatedPolicies rules, BrokenPromise broken, Set<Kind> kinds, long firstSeed) {
+        return LongStream.range(firstSeed, firstSeed + 20_000).anyMatch(seed -> {
             Violation violation = run(new MembershipSimulation(seed, rules, broken, null));
             return violation != null && kinds.contains(violation.kind);
         });
@@ -74,22 +75,23 @@ class MembershipSimulationTest {
 
     @Tag("slow")
     @ParameterizedTest
-    @EnumSource(value = BrokenPromise.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-    void startEmptyIsUnsafeIfEitherAssumptionIsViolated(BrokenPromise broken) {
-        assertThat(finds(new SimulatedPolicies(), broken, Set.of(Kind.SECOND_CLUSTER, Kind.STALE_READ)))
+    @CsvSource({"TWO_INSTANCES_OF_A_NAME, 37", "LOST_DIRECTORY_RETURNS, 902"})
+    void startEmptyIsUnsafeIfEitherAssumptionIsViolated(BrokenPromise broken, long firstSeed) {
+        assertThat(finds(new SimulatedPolicies(), broken, Set.of(Kind.SECOND_CLUSTER, Kind.STALE_READ), firstSeed))
                 .isTrue();
     }
 
     @Tag("slow")
     @ParameterizedTest(name = "{0}")
     @MethodSource("canaries")
-    void eachRuleIsNeeded(String without, Kind expected, SimulatedPolicies rules) {
-        assertThat(finds(rules, BrokenPromise.NONE, Set.of(expected))).isTrue();
+    void eachRuleIsNeeded(String without, Kind expected, long firstSeed, SimulatedPolicies rules) {
+        assertThat(finds(rules, BrokenPromise.NONE, Set.of(expected), firstSeed))
+                .isTrue();
     }
 
     static Stream<Arguments> canaries() {
         return Stream.of(
-                Arguments.of("a member forgets its cluster", Kind.FORGOT_CLUSTER, new SimulatedPolicies() {
+                Arguments.of("a member forgets its cluster", Kind.FORGOT_CLUSTER, 767, new SimulatedPolicies() {
                     @Override
                     Decision decide(
                             MembershipDecider policy,
@@ -103,26 +105,26 @@ class MembershipSimulationTest {
                                 : decision;
                     }
                 }),
-                Arguments.of("a leader does not announce itself", Kind.SECOND_CLUSTER, new SimulatedPolicies() {
+                Arguments.of("a leader does not announce itself", Kind.SECOND_CLUSTER, 1436, new SimulatedPolicies() {
                     @Override
                     boolean hearsIntroductions() {
                         return false;
                     }
                 }),
-                Arguments.of("a replica never doubts its leader", Kind.STUCK_AFTER_PAUSE, new SimulatedPolicies() {
+                Arguments.of("a replica never doubts its leader", Kind.STUCK_AFTER_PAUSE, 709, new SimulatedPolicies() {
                     @Override
                     Duration leaderTimeout(boolean isVoter) {
                         return isVoter ? super.leaderTimeout(true) : Duration.ofDays(1);
                     }
                 }),
-                Arguments.of("a read counts addresses", Kind.STALE_READ, new SimulatedPolicies() {
+                Arguments.of("a read counts addresses", Kind.STALE_READ, 109, new SimulatedPolicies() {
                     @Override
                     boolean reportsPosition(
                             Member self, ClusterId own, Membership now, Member reader, Envelope envelope) {
                         return now.find(self.id()) != null;
                     }
                 }),
-                Arguments.of("a recovery counts replicas as voters", Kind.RECOVERY_FAILED, new SimulatedPolicies() {
+                Arguments.of("a recovery counts replicas as voters", Kind.RECOVERY_FAILED, 68, new SimulatedPolicies() {
                     @Override
                     RecoveryPolicy.Outcome recover(ProbeResults peers, boolean isElectionStalled) {
                         ProbeResult own = peers.own();
@@ -132,7 +134,7 @@ class MembershipSimulationTest {
                                 : super.recover(peers, isElectionStalled);
                     }
                 }),
-                Arguments.of("only seeds are asked", Kind.STUCK_IN_SCALING, new SimulatedPolicies() {
+                Arguments.of("only seeds are asked", Kind.STUCK_IN_SCALING, 38, new SimulatedPolicies() {
                     @Override
                     List<Member> referrals(Collection<ProbeResult> answers, Set<String> asked) {
                         return List.of();
@@ -143,7 +145,7 @@ class MembershipSimulationTest {
                         return false;
                     }
                 }),
-                Arguments.of("a stop is taken for scaling down", Kind.NO_QUORUM_OF_DISKS, new SimulatedPolicies() {
+                Arguments.of("a stop is taken for scaling down", Kind.NO_QUORUM_OF_DISKS, 629, new SimulatedPolicies() {
                     @Override
                     ShutdownPolicy.Change shutdown(
                             Member self, boolean hasDisk, Membership now, Set<String> answering) {

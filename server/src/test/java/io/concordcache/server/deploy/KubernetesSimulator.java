@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.cluster.Network;
+import io.concordcache.server.CdsArchive;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.EnvVar;
@@ -181,10 +182,11 @@ final class KubernetesSimulator implements AutoCloseable {
         }
         List<String> words = new ArrayList<>(network.in(host));
         command.forEach(word -> words.add(here(word, paths)));
+        String archive = command.get(0).endsWith("concord") ? " " + CdsArchive.OPTIONS : "";
         Map<String, String> environment = new LinkedHashMap<>(Map.of(
                 "PATH", HOME.resolve("bin") + ":" + System.getenv("PATH"),
                 "JAVA_HOME", System.getProperty("java.home"),
-                "JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 " + memory(container)));
+                "JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 " + memory(container) + archive));
         for (EnvVar variable : container.getEnv()) {
             String value = variable.getValue();
             environment.put(variable.getName(), value == null ? field(variable, name) : here(value, paths));

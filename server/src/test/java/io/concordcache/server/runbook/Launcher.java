@@ -3,6 +3,7 @@ package io.concordcache.server.runbook;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.cluster.Jvm;
+import io.concordcache.server.CdsArchive;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -38,8 +39,8 @@ final class Launcher {
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("CONCORD_"));
-        // -Xshare:auto keeps the script from building a CDS archive in the background.
-        builder.environment().put("CONCORD_JAVA_OPTS", "-Xmx200m -Xshare:auto " + String.join(" ", Jvm.tuning()));
+        builder.environment()
+                .put("CONCORD_JAVA_OPTS", "-Xmx200m " + CdsArchive.OPTIONS + " " + String.join(" ", Jvm.tuning()));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         return builder;
     }

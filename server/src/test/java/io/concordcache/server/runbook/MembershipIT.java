@@ -194,6 +194,7 @@ class MembershipIT extends ClusterFixture {
 
     @Test
     @Covers({"scale up", "scale down, with `memory`"})
+    @Tag("long")
     void aMemoryClusterGrowsFromOneSeedAndShrinksToOneMember() {
         ServerCluster cluster = bootstrap("a", MEMORY, THREE_VOTERS);
         ServerProcess b = cluster.scaleUp("b");
@@ -210,6 +211,7 @@ class MembershipIT extends ClusterFixture {
 
     @Test
     @Covers("scale down, with `disk`")
+    @Tag("long")
     void aClusterWithDisksShrinksToAQuorumByItselfAndBelowByCommand() {
         ServerCluster cluster = bootstrap("a b c", DISK, SHORT_AWAY);
         ServerProcess d = cluster.scaleUp("d");

@@ -69,6 +69,7 @@ class SpringRulesTest {
 
     @Nested
     @Tag("slow")
+    @Tag("one-version")
     class OnAMember extends SpringRulesContract {
         OnAMember() {
             super(StoreRole.MEMBER);
@@ -77,6 +78,7 @@ class SpringRulesTest {
 
     @Nested
     @Tag("slow")
+    @Tag("one-version")
     class OnAClient extends SpringRulesContract {
         OnAClient() {
             super(StoreRole.CLIENT);
@@ -85,6 +87,7 @@ class SpringRulesTest {
 
     @Nested
     @Tag("slow")
+    @Tag("one-version")
     class OnShards extends SpringRulesContract {
         OnShards() {
             super(StoreRole.PARTITIONED);

@@ -547,6 +547,7 @@ class MemberLogTest {
 
     /** Each new term begins a file, and only the last file is incomplete. */
     @Test
+    @Tag("slow")
     void aLogThatIsClosedWhileItIsWrittenToOpensAgain() throws Exception {
         for (int round = 0; round < 200; round++) {
             MemberLog log = open(Durability.DISK, -1);

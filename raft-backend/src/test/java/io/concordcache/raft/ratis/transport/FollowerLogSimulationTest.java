@@ -15,6 +15,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * that both the leader and the follower have is committed, and must stay on the follower's disk.
  */
 @Timeout(120)
+@Tag("slow")
 class FollowerLogSimulationTest {
     private static final int SEEDS = Integer.getInteger("concord.follower.seeds", 400);
     private static final int STEPS = 120;
