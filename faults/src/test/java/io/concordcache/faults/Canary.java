@@ -20,8 +20,8 @@ import net.bytebuddy.jar.asm.Type;
 
 /**
  * A deliberate bug that the checks must detect. An agent removes a safeguard from the product: it stubs out methods
- * (which then return true, null or {@code Long.MAX_VALUE}), removes single calls and field writes, or makes a method
- * ignore I/O errors.
+ * (which then return true, null or {@code Long.MAX_VALUE}), removes single calls, field writes and comparisons, or
+ * makes a method ignore I/O errors.
  */
 public enum Canary {
     NONE(Map.of(), CanaryScenario.noFault(ReadLeaseOption.SHORT)),
@@ -43,6 +43,14 @@ public enum Canary {
     IGNORED_DROPS(
             Map.of("io/concordcache/raft/lease/LeasedNearCache", List.of("drop")),
             CanaryScenario.noFault(ReadLeaseOption.LONG)),
+    /** A client resumes a lapsed lease without the invalidations that it has missed. */
+    UNCHECKED_RESUME(
+            Map.of("io/concordcache/raft/lease/LeasedNearCache", List.of("applyMissed")),
+            CanaryScenario.lostLease(CanaryScenario.Cluster.MEMBER_AND_CLIENT, Fault.Kind.IDLE_CLIENT)),
+    /** A client serves the entries of an earlier lease without revalidating them. */
+    NO_REVALIDATION(
+            Map.of("io/concordcache/raft/lease/LeasedNearCache$CacheView", List.of("get/==")),
+            CanaryScenario.lostLease(CanaryScenario.Cluster.THREE_MEMBERS_AND_CLIENT, Fault.Kind.SWITCH_SERVER)),
     /** A member acknowledges a log entry before its clients have invalidated the affected keys. */
     EARLY_CONFIRM(
             Map.of("io/concordcache/raft/lease/SubLeases", List.of("confirmed")),
@@ -75,7 +83,8 @@ public enum Canary {
     /**
      * Returns the methods to stub out, by class. {@code METHOD/NAME} removes only the calls to the method NAME, or
      * the writes to the field NAME, within METHOD. A removed call of a boolean method yields false.
-     * {@code METHOD/IOException} makes a void method return instead of throwing that exception.
+     * {@code METHOD/IOException} makes a void method return instead of throwing that exception. {@code METHOD/==} makes
+     * all objects that the method compares identical.
      */
     Map<String, List<String>> guards() {
         return guards;
@@ -143,7 +152,7 @@ public enum Canary {
         return writer.toByteArray();
     }
 
-    /** Removes single calls, field writes or I/O errors from a method. */
+    /** Removes single calls, field writes, comparisons or I/O errors from a method. */
     private static final class InstructionRemover extends MethodVisitor {
         private final String method;
         private final List<String> guards;
@@ -206,6 +215,15 @@ public enum Canary {
             if (result == Type.BOOLEAN) {
                 visitInsn(Opcodes.ICONST_0);
             }
+        }
+
+        @Override
+        public void visitJumpInsn(int opcode, Label target) {
+            if ((opcode == Opcodes.IF_ACMPEQ || opcode == Opcodes.IF_ACMPNE) && isLeftOut("==")) {
+                visitInsn(Opcodes.POP);
+                visitInsn(Opcodes.DUP);
+            }
+            super.visitJumpInsn(opcode, target);
         }
 
         @Override

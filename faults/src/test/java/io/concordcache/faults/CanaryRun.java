@@ -113,11 +113,13 @@ final class CanaryRun {
     private void attempt() throws IOException {
         attempts++;
         List<String> callers = nodes.shards().size() > 1 ? nodes.clients() : nodes.all();
-        long writePause = TimeUnit.SECONDS.toNanos(1) * WRITERS * callers.size() / scenario.writesPerSecond();
         int readers = OperationMix.Group.NEAR.slots();
         awaitOk(callers, "fill 1 1");
         awaitOk(callers, "load " + readers + " " + READ_PAUSE_NANOS + " " + OperationMix.Profile.ONE_KEY_READS);
-        awaitOk(callers, "load " + WRITERS + " " + writePause + " " + OperationMix.Profile.SWAPS);
+        if (scenario.writesPerSecond() > 0) {
+            long writePause = TimeUnit.SECONDS.toNanos(1) * WRITERS * callers.size() / scenario.writesPerSecond();
+            awaitOk(callers, "load " + WRITERS + " " + writePause + " " + OperationMix.Profile.SWAPS);
+        }
         FaultInjector.pause(WARM_UP_MILLIS);
         scenario.trigger().fire(nodes, injector, random);
         FaultInjector.pause(OBSERVE_MILLIS);

@@ -23,6 +23,7 @@ record CanaryScenario(Cluster cluster, ReadLeaseOption lease, int writesPerSecon
     /** The processes of a scenario. */
     enum Cluster {
         THREE_MEMBERS(3, 0),
+        THREE_MEMBERS_AND_CLIENT(3, 1),
         MEMBER_AND_CLIENT(1, 1),
         /** Each member is a shard. */
         TWO_SHARDS(2, 1);
@@ -64,6 +65,15 @@ record CanaryScenario(Cluster cluster, ReadLeaseOption lease, int writesPerSecon
                 RARE_WRITES,
                 (nodes, injector, random) ->
                         injector.inject(fault(kind, random), nodes.clients().get(0)));
+    }
+
+    /** Only the {@link ClientFault} writes, so that nothing else can cause a finding. */
+    static CanaryScenario lostLease(Cluster cluster, Fault.Kind kind) {
+        return new CanaryScenario(
+                cluster,
+                ReadLeaseOption.SHORT,
+                0,
+                (nodes, injector, random) -> injector.inject(fault(kind, random), target -> {}));
     }
 
     static CanaryScenario noFault(ReadLeaseOption lease) {

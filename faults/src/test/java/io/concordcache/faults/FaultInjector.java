@@ -128,6 +128,9 @@ final class FaultInjector {
             case CUT_OUT -> cut(target, oneWay(List.of(target), allExcept(target)), fault);
             case CUT_IN -> cut(target, oneWay(allExcept(target), List.of(target)), fault);
             case CUT_CLIENT -> cut(target, links(List.of(target), nodes.members()), fault);
+            case IDLE_CLIENT -> new ClientFault(nodes, target, fault).idle();
+            case STOP_CLIENT -> new ClientFault(nodes, target, fault).stop();
+            case SWITCH_SERVER -> new ClientFault(nodes, target, fault).switchServer(this);
             case CUT_SHARD -> {
                 List<String> shard = nodes.shardOf(target);
                 List<String> others = nodes.members().stream()

@@ -114,6 +114,11 @@ final class JournalChecker {
             }
 
             @Override
+            public void nearCacheHit(String call) {
+                counts.nearCacheHit(call);
+            }
+
+            @Override
             public void violation(String what) {
                 findings.add(new Finding("", "told", System.nanoTime(), name + ": " + what));
             }

@@ -102,6 +102,12 @@ final class KeySelector {
         return keys;
     }
 
+    /** Returns the first key of a batch of warm keys. They belong to the generation of this time, however long they are used. */
+    Key warm(long since, int batch) {
+        OperationMix.Group group = OperationMix.Group.WARM;
+        return key(group, generation(since), batch * group.slots(), new Place(group, 0));
+    }
+
     private static Key key(OperationMix.Group group, long generation, int number, Place place) {
         return new Key(group, generation, group.letter() + generation + "." + number, place);
     }

@@ -65,7 +65,7 @@ final class Main {
         while (!words.isEmpty()) {
             String word = words.remove();
             switch (word) {
-                case "--quick", "--nightly", "--soak", "--shards" ->
+                case "--quick", "--nightly", "--soak", "--shards", "--clients" ->
                     mode = RunMode.valueOf(word.substring(2).toUpperCase(Locale.ROOT));
                 case "--merge" -> merges = true;
                 case "--seed" -> seed = number(word, words);
@@ -165,7 +165,9 @@ final class Main {
                             ",", kinds.stream().map(Fault.Kind::text).toList()));
         }
         boolean sharded = mode == RunMode.SHARDS;
-        ReadLeaseOption leased = lease != null ? lease : sharded ? ReadLeaseOption.SHORT : ReadLeaseOption.of(ofSeed);
+        boolean isAboutClients = sharded || mode == RunMode.CLIENTS;
+        ReadLeaseOption leased =
+                lease != null ? lease : isAboutClients ? ReadLeaseOption.SHORT : ReadLeaseOption.of(ofSeed);
         repeat.append(" --read-lease ").append(leased.text());
         if (mode == RunMode.NIGHTLY || seconds != null) {
             repeat.append(" --seconds ").append(amount.seconds()); // one part
@@ -182,7 +184,7 @@ final class Main {
                 mode.longestStopMillis(),
                 leased,
                 mode == RunMode.SOAK,
-                mode == RunMode.SOAK || sharded ? 0 : APPLICATIONS,
+                mode == RunMode.SOAK || isAboutClients ? 0 : APPLICATIONS,
                 to,
                 repeat.toString());
     }

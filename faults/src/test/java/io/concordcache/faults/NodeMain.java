@@ -3,6 +3,7 @@ package io.concordcache.faults;
 import io.concordcache.faults.loads.StaleLoadApplication;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.client.ClientInternals;
 import io.concordcache.raft.cluster.Child;
 import io.concordcache.raft.cluster.Skew;
 import io.concordcache.raft.core.Bytes;
@@ -195,6 +196,14 @@ final class NodeMain {
                             words.length > 4 ? OperationMix.Profile.valueOf(words[4]) : OperationMix.Profile.ORDINARY);
                 case "application" -> application(words[2], Path.of(words[3]));
                 case "stop" -> stop();
+                case "idle" -> setIdle(Boolean.parseBoolean(words[2]));
+                case "server" -> ClientInternals.server(store).address();
+                case "lapsed-leases" -> "ok " + ClientInternals.lapsedLeases(store);
+                case "write-warm" ->
+                    single(caller -> caller.writeWarm(
+                            Long.parseLong(words[2]), Integer.parseInt(words[3]), Integer.parseInt(words[4])));
+                case "read-warm" ->
+                    single(caller -> caller.readWarm(Long.parseLong(words[2]), Integer.parseInt(words[3])));
                 case "probe" -> probe();
                 case "status" -> status();
                 case "cluster-id" -> "id " + store.admin().status().id();
@@ -288,6 +297,11 @@ final class NodeMain {
         } catch (SQLException e) {
             return "failed " + e.getMessage().replace('\n', ' ');
         }
+    }
+
+    private synchronized String setIdle(boolean idle) {
+        workers.forEach(worker -> worker.setIdle(idle));
+        return "ok";
     }
 
     private synchronized String stop() {

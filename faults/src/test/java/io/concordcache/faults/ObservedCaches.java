@@ -111,6 +111,10 @@ final class ObservedCaches {
         Open known = open.remove(name);
         if (known != null) {
             known.subscription.close();
+            EntryReader shared = sharedReaders.remove(known.id);
+            if (shared != null) {
+                shared.close();
+            }
             if (known.jcache != null) {
                 known.jcache.close();
             }

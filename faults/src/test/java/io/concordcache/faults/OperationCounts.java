@@ -63,6 +63,11 @@ final class OperationCounts {
         }
     }
 
+    /** Notes that a call, which is counted already, was served by a client's near cache. */
+    void nearCacheHit(String call) {
+        byKind.merge(call + " from a near cache", 1L, Long::sum);
+    }
+
     void failed(String process, boolean known, long began) {
         Second second = at(process, began);
         if (known) {

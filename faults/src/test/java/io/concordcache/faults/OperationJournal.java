@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 /**
  * Records one worker's requests and responses in a file that survives a crash. A write is logged with {@code >} before
  * it is sent. Its result follows as {@link Op}s, or as {@code x BEGAN ENDED} if it had no effect. A write followed by
- * {@code ?} or by nothing has an unknown outcome. {@code !} marks a violation. Lines are written whole, so only the
- * last can be torn. Not thread-safe.
+ * {@code ?} or by nothing has an unknown outcome. {@code !} marks a violation, and {@code +} a near-cache hit.
+ * Lines are written whole, so only the last can be torn. Not thread-safe.
  */
 final class OperationJournal implements AutoCloseable {
     private final OutputStream out;
@@ -46,6 +46,10 @@ final class OperationJournal implements AutoCloseable {
 
     void unknown(long began, long ended) {
         write("? " + began + " " + ended + "\n");
+    }
+
+    void nearCacheHit(String call) {
+        write("+ " + call + "\n");
     }
 
     void violation(String what) {
@@ -80,6 +84,8 @@ final class OperationJournal implements AutoCloseable {
          * @param known whether it certainly had no effect
          */
         void callFailed(boolean known, long began, long ended);
+
+        default void nearCacheHit(String call) {}
 
         void violation(String what);
     }
@@ -119,6 +125,8 @@ final class OperationJournal implements AutoCloseable {
             char first = line.charAt(0);
             if (first == '>') {
                 open.add(Op.parse(line.substring(1)));
+            } else if (first == '+') {
+                reader.nearCacheHit(line.substring(2));
             } else if (first == '!') {
                 reader.violation(line.substring(2));
             } else if (first == '?' || first == 'x') {

@@ -17,7 +17,9 @@ final class OperationMix {
         /** Operations through the JCache API. */
         JCACHE(8),
         /** Large values, written only during certain faults. */
-        LARGE(4);
+        LARGE(4),
+        /** Keys that stay in a near cache throughout a {@link ClientFault}, in batches of this size. */
+        WARM(4);
 
         private final int slots;
 
@@ -62,11 +64,15 @@ final class OperationMix {
         TTL_PUT(Group.TTL, 4),
         TTL_TOUCH(Group.TTL, 1),
         GET_ALL(Group.MANY, 6),
+        /** Several in a row through the near cache, so that some are hits. */
+        NEAR_GET_ALL(Group.MANY, 3),
         PUT_ALL(Group.MANY, 2),
         /** Only in some generations, because a clear's unknown log index weakens the check. */
         CLEAR(Group.MANY, 1),
         NEAR_GET(Group.NEAR, 25),
         NEAR_PUT(Group.NEAR, 3),
+        /** A put, and a linearizable read of its key through the near cache. */
+        NEAR_PUT_THEN_GET(Group.NEAR, 2),
         NEAR_GET_AND_PUT(Group.NEAR, 0),
         /** A linearizable read through the near cache that a process's workers share. */
         LEASED_GET(Group.NEAR, 0),

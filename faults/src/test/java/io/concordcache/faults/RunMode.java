@@ -12,7 +12,9 @@ enum RunMode {
     /** One long-lived cluster without restarts, to find leaks. */
     SOAK(86_400, 1, 1, 4_000, 20_000),
     /** A few minutes on partitioned caches, while shards are added and removed. */
-    SHARDS(420, 13, 1_000_000, 3_500, 6_000);
+    SHARDS(420, 13, 1_000_000, 3_500, 6_000),
+    /** Clients idle, pause and change servers, and members fail over. */
+    CLIENTS(1_800, 40, 1_000_000, 4_000, 6_000);
 
     private final long seconds;
     private final int faults;
@@ -30,7 +32,7 @@ enum RunMode {
 
     /** Returns the size of one part. */
     FaultRun.Amount part() {
-        return this == QUICK || this == SHARDS ? enough() : FaultRun.Amount.ofSeconds(seconds);
+        return this == QUICK || this == SHARDS || this == CLIENTS ? enough() : FaultRun.Amount.ofSeconds(seconds);
     }
 
     /** Returns the minimum that a run must reach to pass. */
@@ -49,6 +51,15 @@ enum RunMode {
     List<Fault.Kind> kinds() {
         if (this == SHARDS) {
             return ShardDriver.KINDS;
+        }
+        if (this == CLIENTS) {
+            return List.of(
+                    Fault.Kind.IDLE_CLIENT,
+                    Fault.Kind.STOP_CLIENT,
+                    Fault.Kind.SWITCH_SERVER,
+                    Fault.Kind.CUT_CLIENT,
+                    Fault.Kind.KILL_LEADER,
+                    Fault.Kind.TRANSFER);
         }
         return Arrays.stream(Fault.Kind.values())
                 .filter(kind -> !kind.needsShards())

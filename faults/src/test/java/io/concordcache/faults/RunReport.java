@@ -248,6 +248,12 @@ record RunReport(
                 .append(percentile(all, 0.5))
                 .append(" | ");
         text.append(percentile(all, 1)).append(" |\n");
+        List<Injected> noted =
+                faults.stream().filter(fault -> !fault.note.isEmpty()).toList();
+        if (!noted.isEmpty()) {
+            text.append("\n## Fault details\n\n| fault | details |\n|---|---|\n");
+            noted.forEach(fault -> row(text, fault.number + " `" + fault.kind + "` " + fault.target, fault.note));
+        }
         if (!growth.isEmpty()) {
             text.append(
                     "\n## Resource growth\n\n| process | resource | samples | first | last | per hour | in the second half |\n"

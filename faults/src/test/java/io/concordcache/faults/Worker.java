@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -50,6 +51,11 @@ final class Worker implements Runnable {
     private static final String PADDING = "~";
     /** Multi-key caches are cleared in one of this many generations. */
     private static final int CLEARS = 3;
+
+    private static final int NEAR_GET_ALLS = 3;
+    /** False in the processes of release 0.3.0 and earlier, which the upgrade test starts. */
+    private static final boolean HAS_NEAR_GET_ALL = Arrays.stream(EntryReader.class.getMethods())
+            .anyMatch(method -> method.getName().equals("getAll"));
 
     /** The state shared by all workers of a process. */
     record Context(ObservedCaches caches, KeySelector keys, boolean isClient, Path journals, long pauseNanos) {
@@ -78,6 +84,7 @@ final class Worker implements Runnable {
     private long calls;
     private String padding = "";
     private volatile boolean ends;
+    private volatile boolean idles;
 
     Worker(String session, Context place, OperationMix mix) {
         this.session = session;
@@ -95,6 +102,10 @@ final class Worker implements Runnable {
         ends = true;
     }
 
+    void setIdle(boolean idle) {
+        idles = idle;
+    }
+
     @Override
     public void run() {
         long next = System.nanoTime();
@@ -107,7 +118,7 @@ final class Worker implements Runnable {
             // Do not catch up on missed operations: a burst after a fault would distort the recovery.
             long pause = place.pauseNanos * mix.burst();
             next = Math.max(next + pause, now - pause);
-            for (int i = 0; i < mix.burst() && !ends; i++) {
+            for (int i = 0; i < mix.burst() && !ends && !idles; i++) {
                 advanceGeneration(System.nanoTime());
                 step(mix.next());
             }
@@ -176,6 +187,37 @@ final class Worker implements Runnable {
         return "ok " + done;
     }
 
+    /** Writes most keys of every {@code step}th batch of warm keys from {@code first}. */
+    String writeWarm(long since, int first, int step) {
+        for (int batch = first; batch < ClientFault.BATCHES; batch += step) {
+            try {
+                putAll(place.keys.warm(since, batch));
+            } catch (StepAbortedException e) {
+                // it is in the journal
+            }
+        }
+        return "ok";
+    }
+
+    /** Reads each warm key once, singly or in its batch, from the batch {@code first}; returns {@code ok} and the near-cache hits. */
+    String readWarm(long since, int first) {
+        try {
+            EntryReader reader = place.caches.sharedReader(cache(place.keys.warm(since, 0)), NEAR_BOUNDS);
+            long hits = reader.copyHits();
+            for (int i = first; i < first + ClientFault.BATCHES; i++) {
+                Key key = place.keys.warm(since, i % ClientFault.BATCHES);
+                if (i % 3 == 0) {
+                    getAll(key, reader);
+                } else {
+                    all(key).forEach(each -> read(reader, each, ReadLevel.LINEARIZABLE));
+                }
+            }
+            return "ok " + (reader.copyHits() - hits);
+        } catch (StepAbortedException e) {
+            return "failed";
+        }
+    }
+
     private void advanceGeneration(long now) {
         long is = place.keys.generation(now);
         if (is != generation) {
@@ -207,7 +249,9 @@ final class Worker implements Runnable {
                 case INCREMENT -> increment(key);
                 case TTL_PUT -> put(key, Condition.ANY, Op.Kind.PUT, Command.Returning.NOTHING, step.ttlMillis());
                 case TTL_TOUCH -> touch(key, step.ttlMillis());
-                case GET_ALL -> getAll(key);
+                case GET_ALL -> getAll(key, null);
+                case NEAR_GET_ALL -> nearGetAll(key);
+                case NEAR_PUT_THEN_GET -> putThenGet(key);
                 case PUT_ALL -> putAll(key);
                 case CLEAR -> clear(key);
                 case LEASED_GET ->
@@ -267,7 +311,10 @@ final class Worker implements Runnable {
 
     private EntryReader reader(Key key) {
         return readers.computeIfAbsent(
-                new ReaderKey(cache(key), place.isClient && key.group() == OperationMix.Group.NEAR),
+                new ReaderKey(
+                        cache(key),
+                        place.isClient
+                                && (key.group() == OperationMix.Group.NEAR || key.group() == OperationMix.Group.MANY)),
                 of -> place.store().reader(of.cache, of.isNear ? NEAR_BOUNDS : null));
     }
 
@@ -404,6 +451,20 @@ final class Worker implements Runnable {
         journal.done(List.of(ended));
     }
 
+    private void putThenGet(Key key) {
+        EntryReader reader = reader(key);
+        put(key, Condition.ANY, Op.Kind.PUT, Command.Returning.NOTHING, 0);
+        countIfHit("get after own put", reader, () -> read(reader, key, ReadLevel.LINEARIZABLE));
+    }
+
+    private void countIfHit(String call, EntryReader reader, Runnable read) {
+        long hits = reader.copyHits();
+        read.run();
+        if (reader.copyHits() > hits) {
+            journal.nearCacheHit(call);
+        }
+    }
+
     /** Shards have separate logs, so a partitioned cache has no order across keys. */
     private long index(Outcome outcome) {
         return place.caches.arePartitioned() ? 0 : outcome.afterVersion();
@@ -493,14 +554,26 @@ final class Worker implements Runnable {
         journal.done(done);
     }
 
-    private void getAll(Key key) {
+    private void nearGetAll(Key key) {
+        EntryReader reader = reader(key);
+        for (int i = 0; i < NEAR_GET_ALLS; i++) {
+            countIfHit("get all", reader, () -> getAll(key, HAS_NEAR_GET_ALL ? reader : null));
+        }
+    }
+
+    private List<Entry> entries(long cache, List<Bytes> keys, @Nullable EntryReader reader) {
+        List<Entry> near = reader == null ? null : reader.getAll(keys, ReadLevel.LINEARIZABLE);
+        return near != null ? near : place.store().getAll(cache, keys, ReadLevel.LINEARIZABLE);
+    }
+
+    /** @param reader null to bypass the near cache */
+    private void getAll(Key key, @Nullable EntryReader reader) {
         long cache = cache(key);
         List<Key> keys = all(key);
         List<Bytes> names = keys.stream().map(each -> bytes(each.name())).toList();
         long call = nextCall();
         long began = System.nanoTime();
-        List<Entry> entries =
-                call(began, () -> place.store().getAll(cache, names, ReadLevel.LINEARIZABLE), this::readFailed);
+        List<Entry> entries = call(began, () -> entries(cache, names, reader), this::readFailed);
         List<Op> found = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             Op read = Op.begun(session, Op.Kind.GET, keys.get(i).name(), began).with("call", call);
