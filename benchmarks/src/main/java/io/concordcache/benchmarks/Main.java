@@ -54,6 +54,9 @@ final class Main implements Callable<Integer> {
     private static final double COSTS_SECONDS = 10;
     private static final double FRESH_SECONDS = 60;
     private static final double CLIENTS_SECONDS = 1;
+    private static final double IDLE_SECONDS = 2;
+    private static final int IDLE_ROUNDS = 2;
+    private static final int PAUSED_ROUNDS = 3;
     private static final double SCALE_SECONDS = 5;
     private static final double HOT_KEY_SECONDS = 6;
     private static final double SESSIONS_SECONDS = 3;
@@ -102,6 +105,16 @@ final class Main implements Callable<Integer> {
             description = "read benefit and write cost of near caches in clients of three servers, Concord and"
                     + " Hazelcast; each measurement takes a second, or --seconds")
     private boolean clients;
+
+    @Option(
+            names = "--idle",
+            description =
+                    "Concord's puts beside 100 idle clients of 50 caches each; each measurement takes two seconds,"
+                            + " or --seconds")
+    private boolean idle;
+
+    @Option(names = "--paused", description = "Concord's puts while a client that holds another key is paused")
+    private boolean paused;
 
     @Option(
             names = "--hot-key",
@@ -296,6 +309,9 @@ final class Main implements Callable<Integer> {
         if (clients) {
             throw bad("--cores cannot be combined with --clients, which has more processes than members and a client");
         }
+        if (idle || paused) {
+            throw bad("--cores cannot be combined with --idle or --paused, which have several clients");
+        }
         if (each < 1) {
             throw bad("--cores takes a number from 1, not " + each);
         }
@@ -331,7 +347,7 @@ final class Main implements Callable<Integer> {
         LaunchConfigFactory launcher =
                 new LaunchConfigFactory(Path.of(System.getProperty("benchmarks.peers", "peers")), own);
         Consumer<String> progress = System.err::println;
-        if (stalls || costs || fresh || clients || hotKey || sessions || stale || scale || size) {
+        if (stalls || costs || fresh || clients || idle || paused || hotKey || sessions || stale || scale || size) {
             return figures(launcher, progress);
         }
         Results results;
@@ -366,6 +382,15 @@ final class Main implements Callable<Integer> {
                         "clients",
                         launcher.peerConfigurations(BOTH),
                         new NearCacheBenchmark(launcher, BOTH, secondsOr(CLIENTS_SECONDS), progress).run());
+            } else if (idle) {
+                int times = rounds != null ? rounds : IDLE_ROUNDS;
+                keep(
+                        "idle",
+                        List.of(),
+                        new IdleClientBenchmark(launcher, times, secondsOr(IDLE_SECONDS), progress).run());
+            } else if (paused) {
+                int times = rounds != null ? rounds : PAUSED_ROUNDS;
+                keep("paused", List.of(), new PausedClientBenchmark(launcher, times, progress).run());
             } else if (hotKey) {
                 List<SystemUnderTest> chosen = systems == null ? BOTH : systems;
                 keep(

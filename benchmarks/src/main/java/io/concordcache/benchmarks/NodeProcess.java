@@ -100,6 +100,14 @@ final class NodeProcess implements AutoCloseable {
         return process.pid();
     }
 
+    /** Returns the CPU time of all threads, including those that have exited. */
+    long cpuNanos() {
+        return process.info()
+                .totalCpuDuration()
+                .orElseThrow(() -> new IllegalStateException(name + " has exited"))
+                .toNanos();
+    }
+
     void send(String command) {
         to.println(command);
     }

@@ -330,6 +330,11 @@ final class ProcessCluster implements AutoCloseable {
         return ResourceUsage.of(all().stream().map(NodeProcess::pid).toList());
     }
 
+    /** Returns the CPU time of all members. */
+    long cpuNanos() {
+        return nodes.stream().mapToLong(NodeProcess::cpuNanos).sum();
+    }
+
     /** Returns the bytes that all members have written to storage. */
     long diskBytes() throws IOException {
         long bytes = 0;

@@ -113,7 +113,8 @@ final class UnresponsiveClientBenchmark {
             NodeProcess client = cluster.client(event.title + " client", launch);
             hold(client, key);
             if (event == Event.STOPPED) {
-                return stopped(client, writer, key).latencies();
+                return whileStopped(client, () -> write(writer, key, WRITE_MILLIS))
+                        .latencies();
             }
             client.kill();
             return write(writer, key, WRITE_MILLIS).latencies();
@@ -134,7 +135,7 @@ final class UnresponsiveClientBenchmark {
         }
     }
 
-    private static void hold(NodeProcess client, String key) throws BenchmarkFailedException, InterruptedException {
+    static void hold(NodeProcess client, String key) throws BenchmarkFailedException, InterruptedException {
         long start = System.nanoTime();
         while (System.nanoTime() - start < READ_NANOS) {
             client.ask("hold 1 " + key, TIMEOUT);
@@ -147,13 +148,19 @@ final class UnresponsiveClientBenchmark {
         return WorkloadResult.of(writer.ask(put, TIMEOUT.plusMillis(millis)));
     }
 
-    private static WorkloadResult stopped(NodeProcess client, NodeProcess writer, String key)
+    /** Writes on other clients. */
+    interface Writes {
+        WorkloadResult run() throws BenchmarkFailedException, InterruptedException;
+    }
+
+    /** Stops the client with {@code SIGSTOP}, runs the writes, and kills the client. */
+    static WorkloadResult whileStopped(NodeProcess client, Writes writes)
             throws BenchmarkFailedException, InterruptedException, IOException {
         String pid = String.valueOf(client.pid());
         Process guard = new ProcessBuilder("sh", "-c", "sleep " + GUARD_SECONDS + "; kill -KILL " + pid).start();
         try {
             int unused = new ProcessBuilder("kill", "-STOP", pid).start().waitFor();
-            return write(writer, key, WRITE_MILLIS);
+            return writes.run();
         } finally {
             client.kill();
             List<ProcessHandle> sleeping = guard.descendants().toList();

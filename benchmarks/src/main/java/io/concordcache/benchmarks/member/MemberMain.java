@@ -108,6 +108,10 @@ public final class MemberMain {
                 ((ClientGroup) subject).hold(Integer.parseInt(words.get(1)), words.get(2));
                 yield "";
             }
+            case "idle" -> {
+                subject.idle(Integer.parseInt(words.get(1)), Integer.parseInt(words.get(2)));
+                yield "";
+            }
             case "race" -> race(words.subList(1, words.size()));
             case "drops" -> String.valueOf(subject.drops());
             case "status" -> subject.status().toLine();

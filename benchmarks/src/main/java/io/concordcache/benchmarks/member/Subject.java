@@ -27,6 +27,11 @@ public interface Subject {
         throw new UnsupportedOperationException("there is no leader");
     }
 
+    /** Replaces the clients of this JVM with this many, each of which reads from this many caches and then stays idle. */
+    default void idle(int clients, int caches) throws Exception {
+        throw new UnsupportedOperationException("there are no idle clients");
+    }
+
     /** Stops anything that would outlive this JVM, which is halted afterwards. */
     default void end() throws Exception {}
 

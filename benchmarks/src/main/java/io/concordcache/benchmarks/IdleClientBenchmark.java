@@ -1,0 +1,116 @@
+package io.concordcache.benchmarks;
+
+import io.concordcache.benchmarks.FigureTable.Figure;
+import io.concordcache.benchmarks.FigureTable.Unit;
+import io.concordcache.benchmarks.member.WorkloadResult;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
+
+/** Measures a client's puts to three Concord servers, with and without idle clients in alternating phases. */
+final class IdleClientBenchmark {
+    private static final int SERVERS = 3;
+    private static final int CLIENTS = 100;
+    private static final int CACHES = 50;
+
+    /** The time for leases to expire, and for the first poll after connecting. */
+    private static final double SETTLE_SECONDS = 4;
+
+    private static final List<Integer> THREADS = List.of(1, 16);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    /** C2 would compile for minutes on few cores, and again whenever the clients connect. */
+    static final List<String> C1 = List.of("-XX:TieredStopAtLevel=1");
+
+    private record Measurement(int threads, int clients, double perSecond, double cpuNanos) {}
+
+    private final LaunchConfigFactory launcher;
+    private final int rounds;
+    private final double seconds;
+    private final Consumer<String> progress;
+    private final List<Measurement> measurements = new ArrayList<>();
+
+    IdleClientBenchmark(LaunchConfigFactory launcher, int rounds, double seconds, Consumer<String> progress) {
+        this.launcher = launcher;
+        this.rounds = rounds;
+        this.seconds = seconds;
+        this.progress = progress;
+    }
+
+    List<Figure> run() throws BenchmarkFailedException, InterruptedException {
+        NodeProcess.Launch server = launcher.server(SystemUnderTest.CONCORD).with(C1);
+        NodeProcess.Launch client = launcher.client(SystemUnderTest.CONCORD).with(C1);
+        try (ProcessCluster cluster =
+                ProcessCluster.launchServers(launcher, SystemUnderTest.CONCORD, SERVERS, server)) {
+            cluster.await();
+            NodeProcess writer = cluster.client("writer", client);
+            NodeProcess idle = cluster.client("idle clients", client.with(List.of("-Xms1g")));
+            connect(idle, 1); // creates the caches
+            connect(idle, 0);
+            for (int threads : THREADS) {
+                put(writer, threads, 2 * seconds);
+            }
+            for (int clients : List.of(0, CLIENTS, 0, CLIENTS, 0)) {
+                connect(idle, clients);
+                put(writer, 1, SETTLE_SECONDS);
+                for (int round = 0; round < (clients == 0 ? rounds : 2 * rounds); round++) {
+                    measure(cluster, writer, clients);
+                }
+            }
+        }
+        List<Figure> figures = new ArrayList<>();
+        for (int threads : THREADS) {
+            figures.addAll(row("puts", threads, Measurement::perSecond, Unit.PER_SECOND));
+            figures.addAll(row("server CPU time per put", threads, Measurement::cpuNanos, Unit.NANOSECONDS));
+        }
+        return figures;
+    }
+
+    private static void connect(NodeProcess idle, int clients) throws BenchmarkFailedException, InterruptedException {
+        idle.ask("idle " + clients + " " + CACHES, TIMEOUT);
+        if (clients > 0) {
+            idle.ask("heap", TIMEOUT); // collects the garbage of connecting
+        }
+    }
+
+    private static WorkloadResult put(NodeProcess writer, int threads, double length)
+            throws BenchmarkFailedException, InterruptedException {
+        String command =
+                "run " + WorkloadStep.PUT.withThreads(threads).task(length).toLine();
+        return WorkloadResult.of(writer.ask(command, TIMEOUT.plusSeconds((long) length)));
+    }
+
+    private void measure(ProcessCluster cluster, NodeProcess writer, int clients)
+            throws BenchmarkFailedException, InterruptedException {
+        for (int threads : THREADS) {
+            long before = cluster.cpuNanos();
+            WorkloadResult done = put(writer, threads, seconds);
+            double cpuNanos = (double) (cluster.cpuNanos() - before) / (double) done.operations();
+            measurements.add(new Measurement(threads, clients, done.perSecond(), cpuNanos));
+            progress.accept("%d idle clients, %d thread(s): %s, %s of CPU time per put"
+                    .formatted(
+                            clients, threads, FigureFormatter.rate(done.perSecond()), FigureFormatter.time(cpuNanos)));
+        }
+    }
+
+    private List<Figure> row(String title, int threads, ToDoubleFunction<Measurement> value, Unit unit) {
+        String row = title + ", " + threads + (threads == 1 ? " thread" : " threads");
+        List<Double> without = values(threads, 0, value);
+        List<Double> with = values(threads, CLIENTS, value);
+        Rounds ratios = new Rounds(
+                with.stream().map(each -> each / new Rounds(without).median()).toList());
+        return List.of(
+                new Rounds(without).figure(row, "no idle clients", unit),
+                new Rounds(with).figure(row, CLIENTS + " idle clients", unit),
+                ratios.figure(row, "ratio", Unit.TIMES));
+    }
+
+    private List<Double> values(int threads, int clients, ToDoubleFunction<Measurement> value) {
+        return measurements.stream()
+                .filter(each -> each.threads == threads && each.clients == clients)
+                .map(value::applyAsDouble)
+                .toList();
+    }
+}
