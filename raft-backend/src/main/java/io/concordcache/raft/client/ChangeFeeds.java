@@ -252,7 +252,6 @@ final class ChangeFeeds {
         private boolean ended;
         private boolean interruptedBefore;
         private long deliveredStamp;
-        private @Nullable Member member;
 
         /** @param near the listener again if it is a near cache, which also needs log indexes; otherwise null */
         Feed(long cacheId, ChangeListener listener, @Nullable BoundedStalenessCache near) {
