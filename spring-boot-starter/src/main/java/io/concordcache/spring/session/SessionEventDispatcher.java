@@ -4,6 +4,8 @@ import io.concordcache.raft.core.Change;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.ChangeListener;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -41,6 +43,16 @@ final class SessionEventDispatcher implements ChangeListener, AutoCloseable {
             case DESTROYED -> onPossibleLoss.run();
             case UPDATED, TOUCHED, CLEARED, ATTACHED, DETACHED, SLOTS_RELEASED, SLOTS_ACTIVATED, SLOTS_CLEARED -> {}
         }
+    }
+
+    @Override
+    public Set<Change.Kind> kinds() {
+        return EnumSet.of(
+                Change.Kind.CREATED,
+                Change.Kind.REMOVED,
+                Change.Kind.EXPIRED,
+                Change.Kind.EVICTED,
+                Change.Kind.DESTROYED);
     }
 
     @Override
