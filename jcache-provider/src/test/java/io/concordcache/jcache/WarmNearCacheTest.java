@@ -24,7 +24,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -272,7 +271,7 @@ class WarmNearCacheTest {
                 if (key < 20) {
                     client.cache.put(key, "own");
                 } else {
-                    client.cache.unwrap(ConcordCache.class).get(key, (Function<Integer, String>) absent -> "own");
+                    ((ConcordCache<Integer, String>) client.cache).get(key, absent -> "own");
                 }
                 assertThat(client.sentBy(() -> assertThat(client.cache.get(key)).isEqualTo("own")))
                         .as("key %d at %s", key, client.member)

@@ -83,7 +83,11 @@ public final class TckCluster implements LauncherSessionListener {
     }
 
     private static List<Member> members() {
-        return LocalCluster.freeMembers("m1", "m2", "m3");
+        try {
+            return LocalCluster.freeMembers("m1", "m2", "m3");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static String text(List<Member> members) {

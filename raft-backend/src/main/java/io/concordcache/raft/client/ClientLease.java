@@ -144,8 +144,8 @@ final class ClientLease implements MemberChannels.Listener {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
         lastRequest = done;
         var unused = request(asked, ask.lease())
-                .handle((response, failure) -> onLeaseResponse(asked, ask, response))
-                .thenCompose(retry -> retry)
+                .exceptionally(failure -> new Response.Failed(Response.Failed.Kind.UNAVAILABLE, "", failure.toString()))
+                .thenCompose(response -> onLeaseResponse(asked, ask, response))
                 .whenComplete((nothing, failure) -> done.complete(null));
     }
 
@@ -176,8 +176,7 @@ final class ClientLease implements MemberChannels.Listener {
     }
 
     /** Returns the request to another member that replaces a failed one, or a completed future. */
-    private CompletableFuture<?> onLeaseResponse(
-            Member asked, LeasedNearCache.LeaseRequest ask, @Nullable Response response) {
+    private CompletableFuture<?> onLeaseResponse(Member asked, LeasedNearCache.LeaseRequest ask, Response response) {
         long now = System.nanoTime();
         if (response instanceof Response.LeaseGrant granted) {
             boolean isLease = granted.lease() != SubLeases.NONE;

@@ -27,12 +27,14 @@ final class LeasedCache {
     /** With this many revalidations in flight, written values stay unverified until they are read. */
     private static final int MAX_REVALIDATIONS = 32;
 
+    private record Revalidation(Set<Bytes> keys, CompletableFuture<?> done) {}
+
     private final long cacheId;
     private final ClientLease lease;
     private final ReadBatcher batcher;
     private final NearCacheMap<Bytes, LeasedNearCache.CachedRead<Entry>> map;
     private final LeasedNearCache.CacheView<Entry> view;
-    private final Map<CompletableFuture<?>, Set<Bytes>> revalidations = new ConcurrentHashMap<>();
+    private final Map<LeasedRead, Revalidation> revalidations = new ConcurrentHashMap<>();
 
     LeasedCache(long cacheId, long maxEntries, NearCachePool pool, ClientLease lease, ReadBatcher batcher) {
         this.cacheId = cacheId;
@@ -71,9 +73,9 @@ final class LeasedCache {
         CompletableFuture<?> leased = lease.acquire();
         if (keys.stream().allMatch(key -> map.peek(key) != null)) {
             awaited.add(leased);
-            revalidations.forEach((revalidation, covered) -> {
-                if (keys.stream().anyMatch(covered::contains)) {
-                    awaited.add(revalidation);
+            revalidations.values().forEach(revalidation -> {
+                if (keys.stream().anyMatch(revalidation.keys::contains)) {
+                    awaited.add(revalidation.done);
                 }
             });
         } else if (lease.nearCache().leaseNumber() == SubLeases.NONE) {
@@ -102,9 +104,9 @@ final class LeasedCache {
         CompletableFuture<@Nullable List<@Nullable Entry>> entries =
                 batcher.submit(read.request()).<@Nullable List<@Nullable Entry>>thenApply(read::complete);
         if (wanted < keys.size()) {
-            revalidations.put(entries, new HashSet<>(keys));
+            revalidations.put(read, new Revalidation(new HashSet<>(keys), entries));
             var unused = entries.whenComplete((found, failure) -> {
-                revalidations.remove(entries);
+                revalidations.remove(read);
                 if (found == null) {
                     view.rescan();
                 }

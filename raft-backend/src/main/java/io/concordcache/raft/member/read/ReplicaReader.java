@@ -48,6 +48,8 @@ public final class ReplicaReader {
     }
 
     /**
+     * Reads several keys.
+     *
      * @param wanted how many of the first keys the application reads. The others are only revalidated: they do not count as accessed, and
      *     one that is being written or belongs to another shard yields a version that no entry has, so that it neither delays nor fails the read
      */

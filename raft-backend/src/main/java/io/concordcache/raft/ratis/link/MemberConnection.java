@@ -173,12 +173,12 @@ final class MemberConnection {
             return;
         }
         // On a separate thread, because sending may block.
-        CompletableFuture<Boolean> leads = CompletableFuture.supplyAsync(
-                        () -> call(member, new Request.Probe(null), null, timeout, Duration.ZERO, false),
+        CompletableFuture<Boolean> leads = CompletableFuture.completedFuture(new Request.Probe(null))
+                .thenComposeAsync(
+                        probe -> call(member, probe, null, timeout, Duration.ZERO, false),
                         task -> StoreThreads.daemon("concord-probe", context.timer)
                                 .newThread(task)
                                 .start())
-                .thenCompose(probe -> probe)
                 .handle((response, failure) -> response instanceof Response.ProbeResult here && canCommit(here, call));
         Runnable decide = () -> {
             if (leads.getNow(false) && timeout.compareTo(limit) < 0) {

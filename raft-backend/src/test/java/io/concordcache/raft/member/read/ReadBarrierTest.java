@@ -158,8 +158,11 @@ class ReadBarrierTest {
     @Test
     void theFirstIndexStillCountsAfterAnotherQuery() {
         barrier = new ReadBarrier(group, scheduler);
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        scheduler.execute(answered::join); // the first query must not time out unanswered
         CompletableFuture<Void> read = barrier.await();
         answer(B, 1, new MemberPosition(11, 1));
+        answered.complete(null);
         answer(B, 2, new MemberPosition(12, 1));
         applied.advanceTo(11);
         assertThat(read).isCompleted();
