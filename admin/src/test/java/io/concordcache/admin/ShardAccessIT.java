@@ -194,6 +194,11 @@ class ShardAccessIT {
 
         grant("certificate 127.0.0.1 read,write,admin *");
         awaitBalanced();
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(
+                                http("reader", "GET", "/v1/shards", null).body())
+                        .contains("east")
+                        .doesNotContain("\"reachable\":false"));
         assertThat(shards.view(PATIENCE)
                         .owned(Topology.HOME, Partition.idOf(pages))
                         .size())
