@@ -252,6 +252,7 @@ final class ChangeFeeds {
         private boolean ended;
         private boolean interruptedBefore;
         private long deliveredStamp;
+        private long logGeneration;
 
         /** @param near the listener again if it is a near cache, which also needs log indexes; otherwise null */
         Feed(long cacheId, ChangeListener listener, @Nullable BoundedStalenessCache near) {
@@ -275,6 +276,7 @@ final class ChangeFeeds {
             if (ended) {
                 return;
             }
+            logGeneration = servers.logGeneration();
             Member asked = servers.current();
             member = asked;
             unansweredSince = System.nanoTime();
@@ -420,7 +422,7 @@ final class ChangeFeeds {
                 if (near != null) {
                     near.endChanges(changes.index());
                 }
-                reads.recordIndex(changes.index());
+                var unused = servers.runIfSameLog(logGeneration, () -> reads.recordIndex(changes.index()));
                 told.advanceTo(changes.index());
                 if (source == null && !ended) {
                     source = new Source(from, streamId);
@@ -467,6 +469,7 @@ final class ChangeFeeds {
         /** A member that was left behind never seems to lag, because its lost log is longer than the new one. */
         private synchronized void forgetLog() {
             deliveredStamp = 0; // the new leader's clock may be behind
+            logGeneration = servers.logGeneration();
             MemberChannels.Stream old = stream;
             if (!ended && old != null && member != null && !servers.isAdvertised(member)) {
                 stream = null;

@@ -43,16 +43,20 @@ final class RemoteReader {
 
     /** As {@link #read(long, List, ReadLevel)}, with this timeout. */
     Response.Entries read(long cacheId, List<Bytes> keys, ReadLevel level, Duration timeout) {
-        return recordResponse(
-                servers.read(new Request.Read(cacheId, keys, level, minIndex(level)), level, timeout), keys.size());
-    }
-
-    private Response.Entries recordResponse(Response response, int keys) {
-        if (!(response instanceof Response.Entries entries) || entries.entries().size() != keys) {
-            throw new StoreUnavailableException("not read: unexpected response " + response);
+        long began = System.nanoTime();
+        Duration left = timeout;
+        while (true) {
+            long generation = servers.logGeneration();
+            Response response = servers.read(new Request.Read(cacheId, keys, level, minIndex(level)), level, left);
+            if (!(response instanceof Response.Entries entries)
+                    || entries.entries().size() != keys.size()) {
+                throw new StoreUnavailableException("not read: unexpected response " + response);
+            }
+            if (servers.runIfSameLog(generation, () -> recordResponse(entries))) {
+                return entries;
+            }
+            left = timeout.minusNanos(System.nanoTime() - began);
         }
-        recordResponse(entries);
-        return entries;
     }
 
     /** Records the log index, the leader's time and the timestamps of a response. */

@@ -75,6 +75,9 @@ final class ServerPool {
     /** When that list was last confirmed. Guarded by this. */
     private long confirmedAt;
 
+    /** How often the log was replaced, by a recovery or a new cluster. Guarded by this. */
+    private long logGeneration;
+
     /** Members of any other cluster reject this client. */
     private volatile ClusterId clusterId = ClusterId.NONE;
 
@@ -187,11 +190,13 @@ final class ServerPool {
                     clusterId.text(),
                     here.all(),
                     id.text());
+            logGeneration++;
             onNewCluster.run();
             reachable.clear();
             reachable.put(asked.address(), true);
         } else if (recoveries != 0) {
             LOG.warn("The cluster was recovered and may have lost its newest writes; continuing with {}", here.all());
+            logGeneration++;
             onNewCluster.run();
         }
         if (id.isKnown()) {
@@ -319,6 +324,19 @@ final class ServerPool {
     /** Returns whether a member advertises this one's address; waits for a switch of clusters that is in progress. */
     synchronized boolean isAdvertised(Member member) {
         return hasAddress(advertised, member);
+    }
+
+    /** Returns the argument for {@link #runIfSameLog}; call it before choosing a member. */
+    synchronized long logGeneration() {
+        return logGeneration;
+    }
+
+    /** Records a response unless it may refer to a log that has been replaced. Returns whether it did. */
+    synchronized boolean runIfSameLog(long generation, Runnable record) {
+        if (generation == logGeneration) {
+            record.run();
+        }
+        return generation == logGeneration;
     }
 
     /** Returns the addresses in use. */
