@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +73,7 @@ final class AsyncOperations<K, V> {
                     return value;
                 }))
                 .<@Nullable V>thenCompose(value -> value == null && cache.reads.mayLoad()
-                        ? this.<@Nullable V>change(call, key, () -> cache.loads.readThrough(key))
+                        ? load(call, key)
                         : CompletableFuture.<@Nullable V>completedFuture(value));
     }
 
@@ -108,7 +109,7 @@ final class AsyncOperations<K, V> {
         if (bytes == null) {
             return change(call, key, blocking);
         }
-        Runnable listeners = cache.events.listenerWait(key);
+        LongConsumer listeners = cache.events.listenerWait(key);
         return cache.writes
                 .attempt(bytes, value)
                 .thenComposeAsync(
@@ -120,12 +121,27 @@ final class AsyncOperations<K, V> {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the nested future is flattened
     private <T extends @Nullable Object> CompletableFuture<T> change(Call call, K key, Supplier<T> blocking) {
-        return call.withCallbacks(() -> {
-                    cache.facade.checkOpen(key);
-                    Runnable listeners = cache.events.listenerWait(key);
-                    return call.afterListeners(listeners, blocking.get());
-                })
+        return call.withCallbacks(() -> withListeners(call, key, blocking)).thenCompose(result -> result);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // as above
+    private CompletableFuture<@Nullable V> load(Call call, K key) {
+        return call.load(
+                        cache.binding.canonicalKey(key),
+                        () -> this.<@Nullable V>withListeners(call, key, () -> cache.loads.readThrough(key)))
                 .thenCompose(result -> result);
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> withListeners(Call call, K key, Supplier<T> blocking) {
+        cache.facade.checkOpen(key);
+        LongConsumer listeners = cache.events.listenerWait(key);
+        return call.afterListeners(listeners, blocking.get());
+    }
+
+    /** Lets pending writes finish before a close that began at this {@link System#nanoTime}, for one operation timeout at most. */
+    void awaitWrites(long beganNanos) {
+        scheduler.awaitWrites(
+                beganNanos + cache.client.store().operationTimeout().toNanos());
     }
 
     /** @param listener receives the failure or null, never on the calling thread */

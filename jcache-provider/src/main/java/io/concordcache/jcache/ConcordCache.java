@@ -743,6 +743,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     /** Closes this cache instance; the entries remain in the store. */
     @Override
     public void close() {
+        open.async.awaitWrites(System.nanoTime());
         open.close();
     }
 

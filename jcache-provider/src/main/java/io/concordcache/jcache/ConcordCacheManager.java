@@ -559,6 +559,8 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     /** Closes the caches that this manager opened, and the store if no other manager uses it. */
     @Override
     public void close() {
+        long began = System.nanoTime();
+        caches.values().forEach(cache -> cache.async.awaitWrites(began));
         if (!closed.compareAndSet(false, true)) {
             return;
         }

@@ -3,6 +3,7 @@ package io.concordcache.jcache;
 import static io.concordcache.jcache.JCacheFixture.types;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Role;
@@ -169,5 +170,34 @@ class AsyncCallsTest extends RolesFixture {
         }
         here.close();
         assertThatThrownBy(() -> here.getAsync("k")).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void closingWaitsForAcceptedWrites() {
+        open(Role.CLIENT, types());
+        burst(5, i -> here.putAsync("k", i));
+
+        here.close();
+
+        assertThat(there.get("k")).isEqualTo(4);
+    }
+
+    @Test
+    void readersOfOneSlowKeyDoNotDelayOtherLoads() {
+        open(Role.SINGLE, readThrough().statistics(true));
+        database.rows.put("other", 2);
+        Gate gate = new Gate();
+        database.afterRead.set(gate);
+        var waiting = burst(100, i -> here.getAsync("k"));
+        await().until(() -> here.open().statistics.misses() == 100 && database.afterRead.get() != gate);
+
+        try {
+            assertThat(here.getAsync("other"))
+                    .succeedsWithin(here.open().client.store().operationTimeout())
+                    .isEqualTo(2);
+        } finally {
+            gate.release();
+        }
+        assertThat(waiting).allMatch(stage -> result(stage) == 1);
     }
 }

@@ -9,13 +9,20 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Tracing;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +46,12 @@ public final class CallScheduler {
     private final Executor callbacks;
     private final Executor listeners;
 
+    /** For the calls that wait for another's load, so that one slow key cannot take all threads of {@link #callbacks}. */
+    private final Executor loadWaiters;
+
+    private final Set<Bytes> loading = ConcurrentHashMap.newKeySet();
+    private final Map<Call, CompletableFuture<?>> writes = new ConcurrentHashMap<>();
+
     /** When a blocking read last found the store unavailable. */
     private volatile long unavailableNanos = System.nanoTime();
 
@@ -50,6 +63,7 @@ public final class CallScheduler {
         this.isInListener = isInListener;
         this.order = newOrder();
         this.callbacks = threads.blocking(32);
+        this.loadWaiters = threads.blocking(32);
         this.listeners = threads.blocking(2);
     }
 
@@ -60,6 +74,22 @@ public final class CallScheduler {
     /** Creates a call in the context of this thread, which must then {@linkplain Call#run run} it. */
     public Call newCall(String operation, @Nullable Tracing tracing) {
         return new Call(operation, tracing, CURRENT.get());
+    }
+
+    /** Waits for the pending writes until this {@link System#nanoTime}, unless they may be waiting for the caller. */
+    public void awaitWrites(long deadlineNanos) {
+        Call outer = CURRENT.get();
+        if (writes.isEmpty() || (outer != null && !outer.isDone) || isInListener.getAsBoolean()) {
+            return;
+        }
+        try {
+            CompletableFuture.allOf(writes.values().toArray(CompletableFuture<?>[]::new))
+                    .get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            // their stages report the failures
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** One call. Its steps run one after the other. */
@@ -151,7 +181,9 @@ public final class CallScheduler {
         public <T extends @Nullable Object> CompletableFuture<T> write(
                 Bytes key, long valueBytes, Supplier<CompletableFuture<T>> step) {
             admit(key.length() + valueBytes);
-            return inTurn(keys.enter(key, KeyOrder.Access.WRITE), step);
+            CompletableFuture<T> done = inTurn(keys.enter(key, KeyOrder.Access.WRITE), step);
+            writes.put(this, done);
+            return done.whenComplete((value, failure) -> writes.remove(this));
         }
 
         /** Like {@link #read} for several keys, but later calls do not wait for this one. */
@@ -200,12 +232,22 @@ public final class CallScheduler {
             return CompletableFuture.supplyAsync(step, on(isNested ? stages : callbacks));
         }
 
+        /** Like {@link #withCallbacks}, for a step that loads this key or waits for its load. */
+        public <T extends @Nullable Object> CompletableFuture<T> load(Bytes key, Supplier<T> step) {
+            if (loading.add(key)) {
+                return withCallbacks(step).whenComplete((value, failure) -> loading.remove(key));
+            }
+            return CompletableFuture.supplyAsync(step, on(isNested ? stages : loadWaiters));
+        }
+
         /** Ends the turn, because a listener may wait for a later call, and then runs the wait for listeners, if any. */
-        public <T extends @Nullable Object> CompletableFuture<T> afterListeners(@Nullable Runnable wait, T result) {
+        public <T extends @Nullable Object> CompletableFuture<T> afterListeners(@Nullable LongConsumer wait, T result) {
+            long applied = System.nanoTime();
             endTurn();
             return wait == null
                     ? CompletableFuture.completedFuture(result)
-                    : CompletableFuture.runAsync(wait, on(listeners)).thenApply(done -> result);
+                    : CompletableFuture.runAsync(() -> wait.accept(applied), on(listeners))
+                            .thenApply(done -> result);
         }
 
         /** A long queue is no failure while the store responds. If it does not, queued reads must not time out one after the other. */

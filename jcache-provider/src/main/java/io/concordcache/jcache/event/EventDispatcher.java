@@ -27,6 +27,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.cache.Cache;
@@ -282,18 +283,18 @@ public final class EventDispatcher<K, V> {
         Bytes bytes =
                 key == null || !anySynchronous ? null : binding.key(key); // the entry's key bytes before the write
         T result = write.get();
-        awaitDelivery(mark, bytes);
+        awaitDelivery(mark, bytes, System.nanoTime());
         return result;
     }
 
-    /** Returns the wait of {@link #awaitingListeners} for a write that starts now; null without synchronous listeners. */
-    public @Nullable Runnable listenerWait(Object key) {
+    /** Returns the wait of {@link #awaitingListeners} for a write that starts now, which takes the {@link System#nanoTime} at which it was applied; null without synchronous listeners. */
+    public @Nullable LongConsumer listenerWait(Object key) {
         if (!anySynchronous) {
             return null;
         }
         long mark = received.get();
         Bytes bytes = binding.key(key);
-        return () -> awaitDelivery(mark, bytes);
+        return applied -> awaitDelivery(mark, bytes, applied);
     }
 
     /** Returns whether this thread is calling synchronous listeners. */
@@ -309,12 +310,12 @@ public final class EventDispatcher<K, V> {
      * @throws CacheEntryListenerException if a listener failed on a change of the key since the mark
      * @throws VirtualMachineError if a listener threw one
      */
-    private void awaitDelivery(long mark, @Nullable Bytes key) {
+    private void awaitDelivery(long mark, @Nullable Bytes key, long appliedNanos) {
         if (!anySynchronous || delivery.isHeldByCurrentThread()) {
             return;
         }
         long target = received.get();
-        switch (delivery.enter(timeout.toNanos())) {
+        switch (delivery.enter(Math.max(1, timeout.toNanos() - (System.nanoTime() - appliedNanos)))) {
             case CIRCLE -> {
                 return;
             }
