@@ -23,15 +23,18 @@ final class ClientProbation {
         this.leaseNanos = leaseNanos;
     }
 
-    void start(String client, long now) {
+    /** @param isFirstFree whether a single delay, as by one long GC pause, is only remembered */
+    void start(String client, long now, boolean isFirstFree) {
         terms.values().removeIf(term -> now - term.end > REMEMBERED_PERIODS * leaseNanos);
         Term last = terms.get(client);
-        int periods = last == null ? FIRST_PERIODS : Math.min(MAX_PERIODS, 2 * last.periods);
+        int periods = last == null
+                ? (isFirstFree ? 0 : FIRST_PERIODS)
+                : Math.min(MAX_PERIODS, Math.max(FIRST_PERIODS, 2 * last.periods));
         terms.put(client, new Term(now + periods * leaseNanos, periods));
     }
 
     boolean excludes(String client, long now) {
         Term term = terms.get(client);
-        return term != null && now - term.end <= 0;
+        return term != null && now - term.end < 0;
     }
 }

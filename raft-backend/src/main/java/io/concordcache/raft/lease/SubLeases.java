@@ -425,7 +425,7 @@ public final class SubLeases {
         for (Lease lease : List.copyOf(leases.values())) {
             if (now - lease.end > 0) {
                 if (lease.told.values().stream().anyMatch(told -> told.index != Long.MAX_VALUE)) {
-                    probation.start(lease.client, now);
+                    probation.start(lease.client, now, lease.isResumable);
                 }
                 lapses++;
                 if (lease.isResumable && !lease.calledBack) {

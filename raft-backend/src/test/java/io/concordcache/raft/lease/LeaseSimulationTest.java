@@ -119,7 +119,7 @@ class LeaseSimulationTest {
     @Test
     @Tag("slow")
     void aLeaseThatIsKeptWhileASnapshotIsLoadedIsCaught() {
-        assertCaught(seed -> new LeaseSimulation(seed) {
+        assertCaught(1206, seed -> new LeaseSimulation(seed) {
             @Override
             void taken(ReadLeases leases) {}
         });
@@ -128,7 +128,7 @@ class LeaseSimulationTest {
     @Test
     @Tag("slow")
     void aSnapshotWithoutHoldersIsCaught() {
-        assertCaught(seed -> new LeaseSimulation(seed) {
+        assertCaught(501, seed -> new LeaseSimulation(seed) {
             @Override
             Map<String, Long> leasesOf(Map<String, Long> snapshot) {
                 return new TreeMap<>();

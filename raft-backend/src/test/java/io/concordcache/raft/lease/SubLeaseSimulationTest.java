@@ -120,7 +120,7 @@ class SubLeaseSimulationTest {
 
     @Test
     void aMemberThatForgetsItsLeasesIsCaught() {
-        assertCaught(633, seed -> new SubLeaseSimulation(seed) {
+        assertCaught(779, seed -> new SubLeaseSimulation(seed) {
             @Override
             void forgot(SubLeases subLeases, long at) {}
         });
@@ -285,7 +285,7 @@ class SubLeaseSimulationTest {
 
     @Test
     void resumingBeforeTheMissedInvalidationsIsCaught() {
-        assertCaught(105, seed -> new SubLeaseSimulation(seed) {
+        assertCaught(225, seed -> new SubLeaseSimulation(seed) {
             @Override
             void granted(Client client, LeasedNearCache.LeaseRequest ask, SubLeases.Granted granted) {
                 client.copies.granted(ask, granted.lease(), granted.nanos(), client.clock());
@@ -382,7 +382,7 @@ class SubLeaseSimulationTest {
 
     @Test
     void aBulkReadThatChecksTheLeaseOnlyAtItsStartIsCaught() {
-        assertCaught(404, seed -> new SubLeaseSimulation(seed) {
+        assertCaught(2141, seed -> new SubLeaseSimulation(seed) {
             @Override
             @Nullable
             List<LeasedNearCache.CachedRead<Integer>> copies(Client client) {

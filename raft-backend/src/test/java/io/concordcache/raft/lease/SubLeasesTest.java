@@ -263,16 +263,20 @@ class SubLeasesTest {
         assertThat(append(2, later)).hasSize(1);
     }
 
-    /** The client sends nothing during its probation, as one with few reads. */
     @Test
-    void anUnacknowledgedInvalidationIsRepeatedWhenTheLeaseResumes() {
+    void aPausedClientResumesAtOnceUnlessItDelaysWritesAgain() {
         long lease = leases.renewResumable("one", SubLeases.NONE, 0).lease();
         keeps(lease, 1, 0);
+        keeps(lease, 2, 0);
         assertThat(append(1, 0)).hasSize(1);
-
-        assertThat(leases.renewResumable("one", lease, LEASE + 1).nanos()).isZero();
-        assertThat(leases.renewResumable("one", lease, 12 * LEASE).surplus().keys())
+        assertThat(leases.renewResumable("one", lease, 2 * LEASE).surplus().keys())
                 .containsExactly(new Slot(CACHE, key(1)));
+
+        assertThat(append(2, 2 * LEASE)).hasSize(1);
+        assertThat(leases.renewResumable("one", lease, 4 * LEASE).nanos()).isZero();
+        assertThat(leases.renewResumable("one", lease, 15 * LEASE).surplus().keys())
+                .as("all that were never acknowledged")
+                .containsExactly(new Slot(CACHE, key(1)), new Slot(CACHE, key(2)));
     }
 
     @Test
