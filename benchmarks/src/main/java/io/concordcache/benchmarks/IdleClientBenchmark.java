@@ -8,16 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
-/** Measures a client's puts to three Concord servers, with and without idle clients in alternating phases. */
+/** Measures a client's puts to three Concord servers, with and without idle clients. Two clusters take turns, so that both see the same noise. */
 final class IdleClientBenchmark {
     private static final int SERVERS = 3;
     private static final int CLIENTS = 100;
     private static final int CACHES = 50;
 
-    /** The time for leases to expire, and for the first poll after connecting. */
-    private static final double SETTLE_SECONDS = 4;
-
+    private static final int PAIRS_PER_ROUND = 5;
     private static final List<Integer> THREADS = List.of(1, 16);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -42,21 +41,16 @@ final class IdleClientBenchmark {
     List<Figure> run() throws BenchmarkFailedException, InterruptedException {
         NodeProcess.Launch server = launcher.server(SystemUnderTest.CONCORD).with(C1);
         NodeProcess.Launch client = launcher.client(SystemUnderTest.CONCORD).with(C1);
-        try (ProcessCluster cluster =
-                ProcessCluster.launchServers(launcher, SystemUnderTest.CONCORD, SERVERS, server)) {
-            cluster.await();
-            NodeProcess writer = cluster.client("writer", client);
-            NodeProcess idle = cluster.client("idle clients", client.with(List.of("-Xms1g")));
-            connect(idle, 1); // creates the caches
-            connect(idle, 0);
-            for (int threads : THREADS) {
-                put(writer, threads, 2 * seconds);
-            }
-            for (int clients : List.of(0, CLIENTS, 0, CLIENTS, 0)) {
-                connect(idle, clients);
-                put(writer, 1, SETTLE_SECONDS);
-                for (int round = 0; round < (clients == 0 ? rounds : 2 * rounds); round++) {
-                    measure(cluster, writer, clients);
+        try (ProcessCluster plain = ProcessCluster.launchServers(launcher, SystemUnderTest.CONCORD, SERVERS, server)) {
+            NodeProcess plainWriter = prepare(plain, client, 0);
+            try (ProcessCluster crowded =
+                    ProcessCluster.launchServers(launcher, SystemUnderTest.CONCORD, SERVERS, server)) {
+                NodeProcess crowdedWriter = prepare(crowded, client, CLIENTS);
+                for (int round = 0; round < PAIRS_PER_ROUND * rounds; round++) {
+                    for (int threads : THREADS) {
+                        measure(plain, plainWriter, threads, 0);
+                        measure(crowded, crowdedWriter, threads, CLIENTS);
+                    }
                 }
             }
         }
@@ -66,6 +60,21 @@ final class IdleClientBenchmark {
             figures.addAll(row("server CPU time per put", threads, Measurement::cpuNanos, Unit.NANOSECONDS));
         }
         return figures;
+    }
+
+    /** Connects the idle clients, and returns a writer whose warm-up has outlasted their leases. */
+    private NodeProcess prepare(ProcessCluster cluster, NodeProcess.Launch client, int clients)
+            throws BenchmarkFailedException, InterruptedException {
+        cluster.await();
+        NodeProcess writer = cluster.client("writer", client);
+        NodeProcess idle = cluster.client("idle clients", client.with(List.of("-Xms1g")));
+        connect(idle, 1); // creates the caches
+        connect(idle, 0);
+        connect(idle, clients);
+        for (int threads : THREADS) {
+            put(writer, threads, 2 * seconds);
+        }
+        return writer;
     }
 
     private static void connect(NodeProcess idle, int clients) throws BenchmarkFailedException, InterruptedException {
@@ -82,25 +91,23 @@ final class IdleClientBenchmark {
         return WorkloadResult.of(writer.ask(command, TIMEOUT.plusSeconds((long) length)));
     }
 
-    private void measure(ProcessCluster cluster, NodeProcess writer, int clients)
+    private void measure(ProcessCluster cluster, NodeProcess writer, int threads, int clients)
             throws BenchmarkFailedException, InterruptedException {
-        for (int threads : THREADS) {
-            long before = cluster.cpuNanos();
-            WorkloadResult done = put(writer, threads, seconds);
-            double cpuNanos = (double) (cluster.cpuNanos() - before) / (double) done.operations();
-            measurements.add(new Measurement(threads, clients, done.perSecond(), cpuNanos));
-            progress.accept("%d idle clients, %d thread(s): %s, %s of CPU time per put"
-                    .formatted(
-                            clients, threads, FigureFormatter.rate(done.perSecond()), FigureFormatter.time(cpuNanos)));
-        }
+        long before = cluster.cpuNanos();
+        WorkloadResult done = put(writer, threads, seconds);
+        double cpuNanos = (double) (cluster.cpuNanos() - before) / (double) done.operations();
+        measurements.add(new Measurement(threads, clients, done.perSecond(), cpuNanos));
+        progress.accept("%d idle clients, %d thread(s): %s, %s of CPU time per put"
+                .formatted(clients, threads, FigureFormatter.rate(done.perSecond()), FigureFormatter.time(cpuNanos)));
     }
 
     private List<Figure> row(String title, int threads, ToDoubleFunction<Measurement> value, Unit unit) {
         String row = title + ", " + threads + (threads == 1 ? " thread" : " threads");
         List<Double> without = values(threads, 0, value);
         List<Double> with = values(threads, CLIENTS, value);
-        Rounds ratios = new Rounds(
-                with.stream().map(each -> each / new Rounds(without).median()).toList());
+        Rounds ratios = new Rounds(IntStream.range(0, with.size())
+                .mapToObj(i -> with.get(i) / without.get(i))
+                .toList());
         return List.of(
                 new Rounds(without).figure(row, "no idle clients", unit),
                 new Rounds(with).figure(row, CLIENTS + " idle clients", unit),

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts a client's reads and requests since it connected. Internal. Thread-safe. */
@@ -24,11 +25,17 @@ public final class ClientCounters {
     /** Messages that change streams received. */
     final LongAdder streamMessages = new LongAdder();
 
+    /** Refresh intervals since the last request other than the periodic ones. */
+    final AtomicLong idleIntervals = new AtomicLong();
+
     private final Map<Class<?>, LongAdder> requests = new ConcurrentHashMap<>();
 
     void sent(Request request) {
         if (request instanceof Request.CachesProbe) {
             return;
+        }
+        if (!(request instanceof Request.Caches || request instanceof Request.Progress)) {
+            idleIntervals.setRelease(0);
         }
         requests.computeIfAbsent(request.getClass(), type -> new LongAdder()).increment();
         if (request instanceof Request.Read read) {

@@ -90,6 +90,7 @@ public final class ClientStore implements CacheStore {
 
     private static final long CHUNK_SECONDS = 60;
     private static final long CACHES_PROBE_MILLIS = 500;
+    private static final int IDLE_REFRESH_INTERVALS = 4;
 
     private final ClientSettings settings;
     private final @Nullable Tls tls;
@@ -296,7 +297,15 @@ public final class ClientStore implements CacheStore {
 
     private void scheduleMemberRefresh() {
         long each = ServerPool.REFRESH_INTERVAL.toMillis();
-        var unused = scheduler.scheduleWithFixedDelay(servers::refreshAsync, each, each, TimeUnit.MILLISECONDS);
+        var unused = scheduler.scheduleWithFixedDelay(this::refreshMembers, each, each, TimeUnit.MILLISECONDS);
+    }
+
+    /** An idle client refreshes less often, but before its list is {@link ServerPool#STALE}. A lost connection still refreshes it at once. */
+    private void refreshMembers() {
+        long idle = counters.idleIntervals.incrementAndGet();
+        if (idle < IDLE_REFRESH_INTERVALS || idle % IDLE_REFRESH_INTERVALS == 0 || servers.needsForwarding()) {
+            servers.refreshAsync();
+        }
     }
 
     private CompletableFuture<Applied> append(LogEntry entry) {

@@ -19,6 +19,11 @@ public final class CachesProbeHandler implements MemberService.RequestHandler {
 
     @Override
     public @Nullable Response handle(Request request, Caller caller) {
+        return tryHandleInline(request);
+    }
+
+    @Override
+    public @Nullable Response tryHandleInline(Request request) {
         if (!(request instanceof Request.CachesProbe)) {
             return null;
         }

@@ -304,7 +304,8 @@ public final class RpcService {
         public @Nullable ByteBuffer answerAtOnce() {
             boolean isRead = request instanceof Request.Read
                     || request instanceof Request.ReadToKeep
-                    || request instanceof Request.ConditionalRead;
+                    || request instanceof Request.ConditionalRead
+                    || request instanceof Request.CachesProbe;
             Response response =
                     request != null && isRead && trace == null ? handler.answerAtOnce(request, caller) : null;
             if (response == null) {
