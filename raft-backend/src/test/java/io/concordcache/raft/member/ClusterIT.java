@@ -11,7 +11,9 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.ratis.log.MemberLog;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.RecordCopier;
@@ -22,6 +24,7 @@ import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -302,5 +305,33 @@ class ClusterIT {
                                 .equals("new"));
             }
         }
+    }
+
+    /** As when the leader's thread is preempted between publishing an entry and counting it as written. */
+    @Test
+    void anEntryThatTheFollowersAcknowledgeFirstIsCommitted() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(3, settings -> FilesFixture.inMemory(settings, 100_000))) {
+            MemberStore leader = cluster.store(cluster.leader());
+            TextCache.create(leader);
+            Object components = field(leader.stateMachine(), "components").get(leader.stateMachine());
+            MemberLog log = (MemberLog) field(components, "log").get(components);
+            long next = log.getNextIndex();
+            field(log, "flushed").set(log, next - 2);
+
+            var write = leader.submit(new Command.Tick());
+            await().until(() -> leader.stateMachine()
+                    .followers()
+                    .running()
+                    .allMatch(appender -> appender.getFollower().getMatchIndex() >= next));
+            field(log, "flushed").set(log, log.getNextIndex() - 1);
+
+            assertThat(write.get().get(0).held()).isTrue();
+        }
+    }
+
+    private static Field field(Object of, String name) throws NoSuchFieldException {
+        Field field = of.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
     }
 }

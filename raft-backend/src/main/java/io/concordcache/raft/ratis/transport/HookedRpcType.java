@@ -359,6 +359,12 @@ public final class HookedRpcType implements RpcType {
         @Override
         public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
             state.onAppendEntriesReply(appender, reply);
+            // A quorum may have acknowledged the last entry before the leader's own log counted it as written.
+            if (reply.getIsHearbeat()
+                    && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
+                    && hooks.stable() < appender.getFollower().getMatchIndex()) {
+                onFollowerSuccessAppendEntries(appender.getFollower());
+            }
         }
     }
 }
