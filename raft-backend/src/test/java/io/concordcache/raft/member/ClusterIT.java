@@ -310,22 +310,27 @@ class ClusterIT {
     /** As when the leader's thread is preempted between publishing an entry and counting it as written. */
     @Test
     void anEntryThatTheFollowersAcknowledgeFirstIsCommitted() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(3, settings -> FilesFixture.inMemory(settings, 100_000))) {
+        try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore leader = cluster.store(cluster.leader());
             TextCache.create(leader);
             Object components = field(leader.stateMachine(), "components").get(leader.stateMachine());
             MemberLog log = (MemberLog) field(components, "log").get(components);
-            long next = log.getNextIndex();
-            field(log, "flushed").set(log, next - 2);
+            Object syncer = field(log, "syncer").get(log);
+            field(log, "syncer").set(log, null);
+            for (int round = 0; round < 5; round++) { // a pending fsync may commit the first one
+                long next = log.getNextIndex();
+                field(log, "flushed").set(log, next - 2);
 
-            var write = leader.submit(new Command.Tick());
-            await().until(() -> leader.stateMachine()
-                    .followers()
-                    .running()
-                    .allMatch(appender -> appender.getFollower().getMatchIndex() >= next));
-            field(log, "flushed").set(log, log.getNextIndex() - 1);
+                var write = leader.submit(new Command.Tick());
+                await().until(() -> leader.stateMachine()
+                        .followers()
+                        .running()
+                        .allMatch(appender -> appender.getFollower().getMatchIndex() >= next));
+                field(log, "flushed").set(log, log.getNextIndex() - 1);
 
-            assertThat(write.get().get(0).held()).isTrue();
+                assertThat(write.get().get(0).held()).isTrue();
+            }
+            field(log, "syncer").set(log, syncer);
         }
     }
 
