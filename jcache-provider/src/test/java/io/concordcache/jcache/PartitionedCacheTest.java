@@ -82,7 +82,12 @@ class PartitionedCacheTest {
     }
 
     private ConcordCacheManager connect(String settings) {
-        URI uri = URI.create("concord://" + member("home").address() + "?operation-timeout=2s&" + settings);
+        return connect("2s", settings);
+    }
+
+    private ConcordCacheManager connect(String timeout, String settings) {
+        URI uri =
+                URI.create("concord://" + member("home").address() + "?operation-timeout=" + timeout + "&" + settings);
         return provider.getCacheManager(uri, null).unwrap(ConcordCacheManager.class);
     }
 
@@ -509,9 +514,13 @@ class PartitionedCacheTest {
         String key = keysOn("c").iterator().next();
         Gate gate = new Gate();
         database.afterWrite.set(gate);
-        Call<Boolean> creation = new Call<>(() -> here.putIfAbsent(key, 1));
-        gate.awaitReached();
-        try {
+        // The key lock lasts for twice the operation timeout, and must outlast the moves of all caches.
+        try (ConcordCacheManager manager = connect("60s", PARTITIONED)) {
+            var cache = manager.createCache(
+                    here.getName(),
+                    types().writeThrough(new SingletonFactory<>(database)).build());
+            Call<Boolean> creation = new Call<>(() -> cache.putIfAbsent(key, 1));
+            gate.awaitReached();
             cluster.admin().remove("c");
             cluster.awaitBalanced();
             gate.release();
