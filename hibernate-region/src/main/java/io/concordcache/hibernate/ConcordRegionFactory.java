@@ -4,6 +4,7 @@ import io.concordcache.hibernate.access.DomainDataRegionImpl;
 import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.read.ShallowResultCheck;
 import io.concordcache.hibernate.region.QueryResultsRegionImpl;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.statement.ServiceDecorators;
@@ -187,7 +188,11 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
     @Override
     public QueryResultsRegion buildQueryResultsRegion(String regionName, SessionFactoryImplementor factory) {
         SessionFactoryCache cache = cacheOf(factory);
-        return cache.register(new QueryResultsRegionImpl(cache, regionName));
+        ShallowResultCheck check = new ShallowResultCheck(cache);
+        return cache.register(new QueryResultsRegionImpl(
+                cache,
+                regionName,
+                (session, result) -> check.isWorthServing(session, () -> ResultColumns.rows(result))));
     }
 
     @Override

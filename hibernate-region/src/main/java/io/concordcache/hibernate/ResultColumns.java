@@ -66,7 +66,7 @@ record ResultColumns(
 
     /** Returns the rows of a query cache item, or null for other values. */
     @SuppressWarnings("unchecked") // the list is a copy that Hibernate created for the cache
-    private static @Nullable List<Object> rows(Object item) {
+    static @Nullable List<Object> rows(Object item) {
         if (!item.getClass().getName().startsWith("org.hibernate.cache.internal.QueryResultsCacheImpl$")) {
             return null;
         }

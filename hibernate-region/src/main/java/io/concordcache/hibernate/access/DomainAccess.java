@@ -3,6 +3,9 @@ package io.concordcache.hibernate.access;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.read.CachedRole;
+import io.concordcache.hibernate.read.DomainReader;
+import io.concordcache.hibernate.read.References;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.ValueTag;
@@ -22,10 +25,11 @@ import org.hibernate.cache.spi.access.SoftLock;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
+import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
 /** Base class of the access strategies for entities, collections and natural ids. Keys are {@link RegionKey}s. */
-public abstract class DomainAccess implements CachedDomainDataAccess {
+public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole {
     private final BaseRegion region;
     /** The same object as {@link #region}, with the type that Hibernate expects. */
     private final DomainDataRegion hibernateRegion;
@@ -33,6 +37,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
     private final Role role;
     private final AccessType type;
     private final ValueTag tag;
+
+    /** Null until the mapping is known. */
+    private volatile @Nullable Boolean hasReferences;
 
     <R extends BaseRegion & DomainDataRegion> DomainAccess(R region, Role role, AccessType type) {
         this.region = region;
@@ -45,8 +52,33 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
     /** Returns the role's query spaces, that is, its tables. */
     abstract Serializable[] querySpaces(MappingMetamodelImplementor model, String roleName);
 
-    private @Nullable Object value(Object key) {
-        return storesValues() ? region.value(bytes(key), tag.get()) : null;
+    @Override
+    public final BaseRegion region() {
+        return region;
+    }
+
+    @Override
+    public final long tag() {
+        return tag.get();
+    }
+
+    @Override
+    public final boolean hasReferences() {
+        Boolean known = hasReferences;
+        if (known == null) {
+            known = References.existIn(role, context().sessionFactory().getMappingMetamodel());
+            hasReferences = known;
+        }
+        return known;
+    }
+
+    @Override
+    public final boolean isReadable(
+            SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity) {
+        return storesValues()
+                && region.isUsable()
+                && !isBypassedBy(session, entity)
+                && !TransactionSync.of(session).isPending(region, key);
     }
 
     private boolean storesValues() {
@@ -85,18 +117,19 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
 
     @Override
     public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
-        TransactionSync transaction = TransactionSync.of(session);
-        return isBypassedBy(session, key) || transaction.isPending(region, bytes(key)) ? null : value(key);
+        return DomainReader.read(this, session, (RegionKey) key);
     }
 
     /** Returns whether the session sees other rows than the sessions that share the entry. */
-    boolean isBypassedBy(SharedSessionContractImplementor session, Object key) {
+    boolean isBypassedBy(SharedSessionContractImplementor session, @Nullable EntityPersister entity) {
         return TransactionSync.of(session).isRootTenant();
     }
 
     @Override
     public final boolean contains(Object key) {
-        return value(key) != null;
+        return storesValues()
+                && region.isUsable()
+                && region.value(bytes(key), tag.get(), region.prepareRead(bytes(key))) != null;
     }
 
     @Override
@@ -116,7 +149,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
             @Nullable Object version,
             boolean minimalPutOverride) {
         TransactionSync transaction = TransactionSync.of(session);
-        if (!storesValues() || !region.isUsable() || isBypassedBy(session, key)) {
+        if (!storesValues() || !region.isUsable() || isBypassedBy(session, ((RegionKey) key).entity())) {
             return false;
         }
         // Hibernate 6.6 has no CacheMode.isRefreshEnabled.
@@ -126,13 +159,13 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
         // Hibernate 6.6 does not pass the minimal-puts setting when it loads entities.
         boolean isMinimal = minimalPutOverride
                 || session.getFactory().getSessionFactoryOptions().isMinimalPutsEnabled();
-        if (!mayCacheLoads(transaction) || (isMinimal && region.containsLocally(bytes(key), tag.get()))) {
+        if (!mayCacheLoads(transaction) || (isMinimal && region.reader().containsLocally(bytes(key), tag.get()))) {
             return false;
         }
         Bytes state = context().values().write(region.getName(), tag.get(), value);
         return state != null
-                && !(isMinimal && region.wasSent(bytes(key), state, transaction))
-                && region.offerLoad(bytes(key), state, transaction.getCachingTimestamp());
+                && !(isMinimal && region.writer().wasSent(bytes(key), state, transaction))
+                && region.writer().offerLoad(bytes(key), state, transaction);
     }
 
     /** Other SQL than the loader's can return a deleted or restricted row, another tenant's, or computed values. */
@@ -145,10 +178,10 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
     private boolean refresh(TransactionSync transaction, Bytes key, Object value) {
         Bytes state = mayCacheLoads(transaction) ? context().values().write(region.getName(), tag.get(), value) : null;
         if (state == null) {
-            region.discard(key);
+            region.writer().discard(key);
             return false;
         }
-        return region.refresh(key, state, transaction.getCachingTimestamp());
+        return region.writer().refresh(key, state, transaction);
     }
 
     @Override
@@ -197,8 +230,8 @@ public abstract class DomainAccess implements CachedDomainDataAccess {
         Bytes bytes =
                 value == null || !cachesWrites() ? null : context().values().write(region.getName(), tag.get(), value);
         boolean isFilled = TransactionSync.of(session).fill(region, bytes(key), bytes);
-        if (isFilled && bytes != null) {
-            region.recordSent(bytes(key), bytes);
+        if (isFilled && bytes != null && region.isOpen()) {
+            region.writer().recordSent(bytes(key), bytes);
         }
         return isFilled;
     }

@@ -115,8 +115,12 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     /** An entity of another subclass is a miss. Hibernate would discard it, and delete its collections at the next flush. */
     @Override
     public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
-        Object value = super.get(session, key);
         EntityPersister wanted = persister(key);
+        if (hasFetchPlan(session.getLoadQueryInfluencers(), wanted)) {
+            region().counters().miss();
+            return null;
+        }
+        Object value = super.get(session, key);
         return value == null
                         || !wanted.isInherited()
                         || wanted.isSubclassEntityName(entry(key, value).getSubclass())
@@ -124,16 +128,21 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
                 : null;
     }
 
+    /** On a hit, Hibernate would leave the associations of an entity graph or a fetch profile uninitialized. */
+    private static boolean hasFetchPlan(LoadQueryInfluencers influencers, EntityPersister entity) {
+        return entity.isAffectedByEntityGraph(influencers) || entity.isAffectedByEnabledFetchProfiles(influencers);
+    }
+
     /** Hibernate does not apply filters to cached entities, not even those that are declared for loads by key. */
     @Override
-    boolean isBypassedBy(SharedSessionContractImplementor session, Object key) {
+    boolean isBypassedBy(SharedSessionContractImplementor session, @Nullable EntityPersister entity) {
         LoadQueryInfluencers influencers = session.getLoadQueryInfluencers();
-        return super.isBypassedBy(session, key)
+        return super.isBypassedBy(session, entity)
                 || (influencers.hasEnabledFilters()
                         && influencers.getEnabledFilterNames().stream()
                                 .anyMatch(name -> !name.equals(CacheMapping.TENANT_FILTER)
                                         && influencers.getEnabledFilter(name).isAppliedToLoadByKey())
-                        && persister(key).isAffectedByEnabledFilters(influencers, true));
+                        && Objects.requireNonNull(entity).isAffectedByEnabledFilters(influencers, true));
     }
 
     private static EntityPersister persister(Object key) {

@@ -66,10 +66,13 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
 
     /**
      * Evicts the entry. Hibernate calls this internally before a delete. The delete listener also locks the key,
-     * so a failure is ignored unless the policy is {@link LockFailurePolicy#FAIL}.
+     * so nobody waits for the eviction. If it cannot be sent, that is ignored unless the policy is {@link LockFailurePolicy#FAIL}.
      */
     @Override
     public void evict(Object key) {
+        if (region().isUsable() && region().writer().offerInvalidation(bytes(key))) {
+            return;
+        }
         try {
             super.evict(key);
         } catch (CacheException e) {

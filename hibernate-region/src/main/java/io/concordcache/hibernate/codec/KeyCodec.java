@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.MutableCacheKeyBuilder;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyCodec {
     private final Supplier<Marshaller> marshaller;
+    private final Map<String, byte[]> roles = new ConcurrentHashMap<>();
 
     public KeyCodec(Supplier<Marshaller> marshaller) {
         this.marshaller = marshaller;
@@ -36,21 +39,29 @@ public final class KeyCodec {
 
     public RegionKey ofEntity(
             Object id, EntityPersister persister, SessionFactoryImplementor factory, @Nullable String tenant) {
-        RegionKey key =
-                ofIdentifier('E', persister.getRootEntityName(), id, persister.getIdentifierType(), factory, tenant);
-        return new RegionKey(key.bytes(), key.id(), persister);
+        Type type = persister.getIdentifierType();
+        Object typed = coerceId(id, type, factory);
+        Object parts = type.disassemble(typed, factory);
+        return new RegionKey(ofEntityParts(parts, persister, tenant), typed, parts, persister, null);
+    }
+
+    /** Returns the key for a disassembled identifier, as cached state contains it. */
+    public Bytes ofEntityParts(Object parts, EntityPersister persister, @Nullable String tenant) {
+        return encode('E', persister.getRootEntityName(), tenant, parts);
     }
 
     @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
     public RegionKey ofCollection(
             Object id, CollectionPersister persister, SessionFactoryImplementor factory, @Nullable String tenant) {
-        return ofIdentifier('C', persister.getRole(), id, persister.getKeyType(), factory, tenant);
+        Type type = persister.getKeyType();
+        Object typed = coerceId(id, type, factory);
+        Object parts = type.disassemble(typed, factory);
+        return new RegionKey(ofCollectionParts(parts, persister, tenant), typed, parts, null, persister);
     }
 
-    private RegionKey ofIdentifier(
-            char kind, String role, Object id, Type type, SessionFactoryImplementor factory, @Nullable String tenant) {
-        Object typed = coerceId(id, type, factory);
-        return new RegionKey(encode(kind, role, tenant, type.disassemble(typed, factory)), typed);
+    /** As {@link #ofEntityParts}, for a collection. */
+    public Bytes ofCollectionParts(Object parts, CollectionPersister persister, @Nullable String tenant) {
+        return encode('C', persister.getRole(), tenant, parts);
     }
 
     /**
@@ -136,12 +147,23 @@ public final class KeyCodec {
     }
 
     private Bytes encode(char kind, String role, @Nullable String tenant, @Nullable Object parts) {
-        EncodingWriter out = new EncodingWriter(96);
-        out.writeByte(kind);
-        writeElement(out, role);
+        byte[] name = encodedRole(role);
+        EncodingWriter out = new EncodingWriter(name.length + 32);
+        out.writeByte(kind).writeBytes(name);
         writeElement(out, tenant);
         writeElement(out, parts);
         return Bytes.wrap(out.toBytes());
+    }
+
+    private byte[] encodedRole(String role) {
+        byte[] known = roles.get(role);
+        if (known == null) {
+            EncodingWriter out = new EncodingWriter(role.length());
+            writeElement(out, role);
+            known = out.toBytes();
+            roles.put(role, known);
+        }
+        return known;
     }
 
     private void writeElement(EncodingWriter out, @Nullable Object part) {

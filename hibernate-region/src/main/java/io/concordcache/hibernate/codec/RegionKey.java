@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.codec;
 
 import io.concordcache.raft.core.Bytes;
+import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
@@ -12,14 +13,23 @@ public final class RegionKey {
     private final Bytes bytes;
     private final Object origin;
 
+    private final Object parts;
     private final @Nullable EntityPersister entity;
+    private final @Nullable CollectionPersister collection;
 
     RegionKey(Bytes bytes, Object origin) {
-        this(bytes, origin, null);
+        this(bytes, origin, origin, null, null);
     }
 
-    RegionKey(Bytes bytes, Object origin, @Nullable EntityPersister entity) {
+    RegionKey(
+            Bytes bytes,
+            Object origin,
+            Object parts,
+            @Nullable EntityPersister entity,
+            @Nullable CollectionPersister collection) {
+        this.parts = parts;
         this.entity = entity;
+        this.collection = collection;
         this.bytes = bytes;
         this.origin = origin;
     }
@@ -31,6 +41,16 @@ public final class RegionKey {
     /** Returns the entity type that Hibernate asks for, which may be a subclass; null for other data. */
     public @Nullable EntityPersister entity() {
         return entity;
+    }
+
+    /** Returns null for other data than a collection. */
+    public @Nullable CollectionPersister collection() {
+        return collection;
+    }
+
+    /** Returns the disassembled identifier of an entity or collection. */
+    public Object parts() {
+        return parts;
     }
 
     public Object id() {

@@ -2,12 +2,14 @@ package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
+import java.util.function.BiPredicate;
 import org.hibernate.cache.spi.QueryResultsRegion;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +21,13 @@ import org.jspecify.annotations.Nullable;
 public final class QueryResultsRegionImpl extends BaseRegion implements QueryResultsRegion {
     private final ValueTag tag;
 
-    public QueryResultsRegionImpl(RegionContext context, String name) {
+    private final BiPredicate<SharedSessionContractImplementor, Object> isWorthServing;
+
+    /** @param isWorthServing whether a result costs a session no more SQL than its query */
+    public QueryResultsRegionImpl(
+            RegionContext context, String name, BiPredicate<SharedSessionContractImplementor, Object> isWorthServing) {
         super(context, name, RegionSettings.Kind.QUERY);
+        this.isWorthServing = isWorthServing;
         tag = new ValueTag(context, CacheMapping::querySignature);
     }
 
@@ -30,7 +37,24 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
 
     @Override
     public @Nullable Object getFromCache(Object key, SharedSessionContractImplementor session) {
-        return tag.isAvailable() ? value(key(key, session), tag.get()) : null;
+        if (!tag.isAvailable() || !isUsable()) {
+            counters().miss();
+            return null;
+        }
+        Bytes name = key(key, session);
+        boolean isLocal = prepareRead(name);
+        Object result = value(name, tag.get(), isLocal);
+        if (result == null || !isWorthServing.test(session, result)) {
+            counters().miss();
+            return null;
+        }
+        SessionReads.Query query = TransactionSync.of(session).reads().query();
+        if (query == null) {
+            countHit(isLocal);
+        } else {
+            query.setOnEnd(() -> countHit(isLocal)); // unless Hibernate finds the result stale, and replaces it
+        }
+        return result;
     }
 
     /**
@@ -39,13 +63,19 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
      */
     @Override
     public void putIntoCache(Object key, Object value, SharedSessionContractImplementor session) {
+        SessionReads.Query query = TransactionSync.of(session).reads().query();
+        if (query != null && query.setOnEnd(null)) {
+            counters().miss();
+        }
         if (!tag.isAvailable() || !isUsable() || TransactionSync.of(session).hasPending()) {
             return;
         }
         Bytes bytes = context().values().write(getName(), tag.get(), value);
         if (bytes != null) {
             Bytes name = key(key, session);
-            offer(name, new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, Expiry.BY_RULE)));
+            writer().offer(
+                            name,
+                            new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, Expiry.BY_RULE)));
         }
     }
 }

@@ -4,13 +4,17 @@ import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.store.BestEffort;
+import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.store.ReadLevel;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.hibernate.cache.spi.TimestampsRegion;
@@ -40,14 +44,32 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
                 || transaction.isSpacePending(this, space)) {
             return Long.MAX_VALUE;
         }
-        Entry entry = entry(space);
+        boolean isLocal = prepareRead(space);
+        Entry entry = isLocal
+                ? reader().entry(space)
+                : readRemote(space, transaction.reads().query());
         if (entry != null) {
+            countHit(isLocal);
             return entry.version();
         }
+        counters().miss();
         // Not mapped, cleared, or a writer's lock expired: recreate the entry unless it is locked.
         var unused = store().offer(
                         this, new Command.PutFromLoad(slot(space), transaction.getCachingTimestamp(), Bytes.EMPTY));
         return Long.MAX_VALUE;
+    }
+
+    /** Reads a space together with the others of its query. */
+    private @Nullable Entry readRemote(Bytes space, SessionReads.@Nullable Query query) {
+        long began = System.nanoTime();
+        Set<String> tables = query == null ? null : query.statement().getAffectedTableNames();
+        Set<Bytes> spaces = new LinkedHashSet<>(List.of(space));
+        if (tables != null) {
+            tables.forEach(table -> spaces.add(KeyCodec.ofQuerySpace(table)));
+        }
+        Entry entry = reader().firstOf(List.copyOf(spaces));
+        recordWaitSince(began);
+        return entry;
     }
 
     /**
@@ -65,7 +87,7 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
                 store().read(this, () -> store().store().getAll(cacheId(), spaces, ReadLevel.LINEARIZABLE));
         if (entries != null) {
             long now = store().now();
-            await(CompletableFuture.allOf(IntStream.range(0, spaces.size())
+            BestEffort.await(CompletableFuture.allOf(IntStream.range(0, spaces.size())
                     .filter(i -> entries.get(i) == null)
                     .mapToObj(i -> store().offer(this, new Command.PutFromLoad(slot(spaces.get(i)), now, Bytes.EMPTY)))
                     .filter(Objects::nonNull)

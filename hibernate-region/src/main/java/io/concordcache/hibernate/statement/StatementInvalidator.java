@@ -95,7 +95,11 @@ public final class StatementInvalidator implements StatementListener {
         String sql = BulkStatements.isNativeQuery(query) ? query.getSqlString() : null;
         String afterwards = sql == null ? transaction.nativeSql() : sql; // a cursor delivers its rows later
         transaction.setNativeSql(sql);
-        return () -> transaction.setNativeSql(afterwards);
+        Runnable endQuery = transaction.reads().beginQuery(query);
+        return () -> {
+            transaction.setNativeSql(afterwards);
+            endQuery.run();
+        };
     }
 
     private List<TableChange> anyChange() {

@@ -39,4 +39,7 @@ public interface RegionHandle {
 
     /** Like {@link #invalidate}, for all entries. */
     void clear();
+
+    /** Counts a wait for the store that began at this {@link System#nanoTime} and ends now. */
+    void recordWaitSince(long beganNanos);
 }

@@ -73,6 +73,7 @@ public final class StoreConnection implements AutoCloseable {
 
     private final AtomicBoolean isRetryDue = new AtomicBoolean();
     private final RetryTimer timer = new RetryTimer();
+    private final LoadQueue loads = new LoadQueue(timer, this::submit);
     private final RegionRecovery recovery;
     private final CacheStore.Subscription outages;
 
@@ -285,20 +286,46 @@ public final class StoreConnection implements AutoCloseable {
 
     /** Sends a best-effort command. Returns null if it was dropped without being sent. */
     public @Nullable CompletableFuture<List<Outcome>> offer(RegionHandle region, Command command) {
-        if (!isUsable(region) || offered.get() >= MAX_OFFERED) {
+        if (!acceptsLoad(region)) {
             return null;
         }
         offered.incrementAndGet();
-        return store.submit(command).whenComplete((outcomes, failure) -> {
-            offered.decrementAndGet();
-            if (failure != null && Causes.of(failure) instanceof RequestRejectedException e && isTooLarge(e)) {
-                warnTooLarge(region, e);
-            } else if (failure != null && isFull(failure)) {
-                warn(
-                        "Loads are not cached while the store is full (region " + region.getName() + ")",
-                        Causes.of(failure));
-            }
-        });
+        return store.submit(command).whenComplete((outcomes, failure) -> onOfferCompleted(region, failure));
+    }
+
+    public LoadQueue loads() {
+        return loads;
+    }
+
+    /** Returns whether a load may be queued now, rather than dropped. */
+    public boolean acceptsLoad(RegionHandle region) {
+        return isUsable(region) && offered.get() < MAX_OFFERED;
+    }
+
+    private void submit(List<LoadQueue.Load> batch) {
+        List<CompletableFuture<List<Outcome>>> results =
+                store.submitLoads(batch.stream().map(LoadQueue.Load::command).toList());
+        offered.addAndGet(batch.size());
+        for (int i = 0; i < batch.size(); i++) {
+            LoadQueue.Load load = batch.get(i);
+            var unused = results.get(i).whenComplete((outcomes, failure) -> {
+                onOfferCompleted(load.region(), failure);
+                if (failure == null) {
+                    load.outcomes().complete(outcomes);
+                } else {
+                    load.outcomes().completeExceptionally(failure);
+                }
+            });
+        }
+    }
+
+    private void onOfferCompleted(RegionHandle region, @Nullable Throwable failure) {
+        offered.decrementAndGet();
+        if (failure != null && Causes.of(failure) instanceof RequestRejectedException e && isTooLarge(e)) {
+            warnTooLarge(region, e);
+        } else if (failure != null && isFull(failure)) {
+            warn("Loads are not cached while the store is full (region " + region.getName() + ")", Causes.of(failure));
+        }
     }
 
     /** Returns whether a command failed because the store has reached its budget. */
@@ -413,6 +440,7 @@ public final class StoreConnection implements AutoCloseable {
     public void unlock(LockId id, List<WrittenValue> written, List<Slot> marks, Set<RegionHandle> regions) {
         List<WrittenValue> largestFirst = new ArrayList<>(written);
         largestFirst.sort(Comparator.comparingInt(WrittenValue::size).reversed());
+        long began = System.nanoTime();
         try {
             while (!tryUnlock(id, largestFirst, marks, regions)) {
                 largestFirst.remove(0);
@@ -423,6 +451,7 @@ public final class StoreConnection implements AutoCloseable {
                     e.getMessage());
             release(new Command.SoftUnlock(id, List.of(), marks), deadline(), regions);
         }
+        regions.forEach(region -> region.recordWaitSince(began));
     }
 
     /** Returns false if the caller should retry without the first value. */
@@ -498,6 +527,7 @@ public final class StoreConnection implements AutoCloseable {
 
     @Override
     public void close() {
+        loads.flush();
         outages.close();
         Outbox written = outbox();
         if (written != null) {

@@ -53,8 +53,8 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     /** Without a transaction: the locked keys whose change Hibernate has not yet reported as finished. */
     private final Set<LockTarget> unfinished = new HashSet<>();
 
-    /** The regions whose record of sent loads this transaction has verified. */
-    private final Set<RegionHandle> checked = new HashSet<>();
+    /** Created on first use. */
+    private @Nullable SessionReads reads;
 
     /**
      * Set once the transaction continues without a lock because the store was unavailable. No further locks are
@@ -117,7 +117,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         if (lock != null || unlocked != null) {
             complete(true); // earlier work whose completion was never reported
         }
-        checked.clear();
+        resetReads();
         own = jtaTransactions.join(session, store::now);
         ownsTransaction = isStateful();
         defersLocks = ownsTransaction;
@@ -221,6 +221,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     @Override
     public void transactionCompleted(boolean successful) {
         complete(successful);
+        resetReads();
         ownsTransaction = false;
         defersLocks = false;
     }
@@ -252,9 +253,22 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         return shared().hasWriters();
     }
 
-    /** Returns true once per region and transaction. */
-    public boolean isFirstCheckOf(RegionHandle region) {
-        return checked.add(region);
+    public SessionReads reads() {
+        if (reads == null) {
+            reads = new SessionReads(store.loads());
+        }
+        return reads;
+    }
+
+    /** See {@link RegionReads#takeArrival}. */
+    public boolean takeArrival(RegionHandle region, Bytes key) {
+        return reads != null && reads.of(region).takeArrival(key);
+    }
+
+    private void resetReads() {
+        if (reads != null) {
+            reads.reset();
+        }
     }
 
     public boolean isPending(RegionHandle region, Bytes key) {
@@ -444,7 +458,12 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     }
 
     private void acquire(LockId id, LockRequest request) {
-        wholeRegions.addAll(request.acquire(store, id, timeoutMillis()));
+        long began = System.nanoTime();
+        try {
+            wholeRegions.addAll(request.acquire(store, id, timeoutMillis()));
+        } finally {
+            request.regions().forEach(region -> region.recordWaitSince(began));
+        }
     }
 
     private void proceedUnlocked(LockRequest request) {

@@ -62,6 +62,9 @@ final class FaultyStore implements InvocationHandler {
         if (arguments != null && arguments[0] instanceof Command.PutFromLoad load) {
             return late(canary == Canary.ANY_LOAD ? withoutTime(load) : load);
         }
+        if (method.getName().equals("submitLoads")) {
+            return InvocationHandler.invokeDefault(proxy, method, arguments);
+        }
         if (canary == Canary.NO_LOCK && arguments != null && arguments[0] instanceof Command.SoftLock lock) {
             return ((CacheStore) target).execute(new Command.SoftLock(lock.id(), 0, lock.slots(), lock.caches()));
         }

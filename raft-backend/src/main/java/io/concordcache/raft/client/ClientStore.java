@@ -363,6 +363,11 @@ public final class ClientStore implements CacheStore {
     }
 
     @Override
+    public List<CompletableFuture<List<Outcome>>> submitLoads(List<Command.PutFromLoad> loads) {
+        return writes.submitAll(loads);
+    }
+
+    @Override
     public Outcome execute(Command command) {
         return writes.execute(command);
     }
@@ -386,9 +391,24 @@ public final class ClientStore implements CacheStore {
 
     @Override
     public EntryReader reader(long cacheId, @Nullable NearBounds near) {
-        return near == null
-                ? CacheStore.super.reader(cacheId, null)
-                : new NearCacheReader(cacheId, near, readerContext);
+        return near == null ? new UncachedReader(this, cacheId) : new NearCacheReader(cacheId, near, readerContext);
+    }
+
+    private record UncachedReader(CacheStore store, long cacheId) implements EntryReader {
+        @Override
+        public @Nullable Entry get(Bytes key, ReadLevel level) {
+            return store.get(cacheId, key, level);
+        }
+
+        @Override
+        public boolean isLocal(Bytes key) {
+            return false;
+        }
+
+        @Override
+        public @Nullable Entry peek(Bytes key) {
+            return null;
+        }
     }
 
     /**

@@ -67,6 +67,11 @@ final class LeasedCache {
         return view.getAll(keys, System::nanoTime);
     }
 
+    /** See {@link ClientLease#acquire}. */
+    CompletableFuture<?> acquireLease() {
+        return lease.acquire();
+    }
+
     /** Completes after the requests in flight that may spare a read of these keys, or allow caching its result. */
     CompletableFuture<Void> prepare(List<Bytes> keys) {
         List<CompletableFuture<?>> awaited = new ArrayList<>();

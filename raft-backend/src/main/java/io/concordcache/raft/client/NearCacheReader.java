@@ -151,6 +151,25 @@ final class NearCacheReader implements EntryReader {
                 });
     }
 
+    @Override
+    public boolean isLocal(Bytes key) {
+        LeasedCache cache = leasedFor(ReadLevel.LINEARIZABLE);
+        return cache != null && leasedEntry(cache, key) != null;
+    }
+
+    @Override
+    public @Nullable Entry peek(Bytes key) {
+        LeasedCache cache = leasedFor(ReadLevel.LINEARIZABLE);
+        LeasedNearCache.CachedRead<Entry> copy = cache == null ? null : leasedEntry(cache, key);
+        return copy == null ? null : copy.entry();
+    }
+
+    @Override
+    public @Nullable CompletableFuture<List<@Nullable Entry>> prefetch(List<Bytes> keys) {
+        CompletableFuture<List<@Nullable Entry>> read = getAllAsync(keys, ReadLevel.LINEARIZABLE);
+        return read == null || leased == null ? null : read.thenCombine(leased.acquireLease(), (found, lease) -> found);
+    }
+
     private CompletableFuture<@Nullable List<@Nullable Entry>> cachedOrRead(LeasedCache cache, List<Bytes> keys) {
         List<@Nullable Entry> cached = leasedEntries(cache, keys);
         if (cached != null) {

@@ -216,6 +216,36 @@ public final class GroupCommit implements AutoCloseable {
         return pending;
     }
 
+    /** As {@link #submit(Command, long)}, but the caller must then call {@link #sendQueued}. */
+    CompletableFuture<List<Outcome>> enqueue(Command command, long size) {
+        breaker.check();
+        CommitBatch.PendingCommand pending =
+                new CommitBatch.PendingCommand(command, size, System.nanoTime() + timeoutNanos, traces.here(), null);
+        synchronized (this) {
+            if (closed != null) {
+                return CompletableFuture.failedFuture(closed);
+            }
+            queue.add(pending);
+        }
+        return pending;
+    }
+
+    /** Sends the queued commands, unless an entry is in flight. */
+    void sendQueued() {
+        CommitBatch next;
+        boolean first;
+        synchronized (this) {
+            first = isFirstToWait();
+            next = inFlight == null ? takeNext() : null;
+        }
+        if (first) {
+            sweepLater();
+        }
+        if (next != null) {
+            send(next);
+        }
+    }
+
     /** Guarded by this; only when nothing is in flight. */
     private @Nullable CommitBatch takeNext() {
         if (queue.isEmpty()) {
@@ -270,14 +300,10 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     private void flush() {
-        CommitBatch next;
         synchronized (this) {
             isFlushDue = false;
-            next = inFlight == null ? takeNext() : null;
         }
-        if (next != null) {
-            send(next);
-        }
+        sendQueued();
     }
 
     /** Guarded by this; only when nothing is in flight. */

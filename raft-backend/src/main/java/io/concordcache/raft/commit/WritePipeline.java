@@ -38,6 +38,27 @@ public final class WritePipeline {
         return observers.writing(() -> send(command));
     }
 
+    /** Queues all commands before it sends any. */
+    public List<CompletableFuture<List<Outcome>>> submitAll(List<? extends Command> commands) {
+        StackHeadroomCheck.require();
+        try {
+            return commands.stream()
+                    .map(command -> observers.writing(() -> enqueue(command)))
+                    .toList();
+        } finally {
+            commit.sendQueued();
+        }
+    }
+
+    private CompletableFuture<List<Outcome>> enqueue(Command command) {
+        try {
+            long size = checkedSize(command);
+            return size <= commandBytes() ? commit.enqueue(command, size) : submitInChunks(command);
+        } catch (RequestRejectedException | StoreUnavailableException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
     /** As {@link io.concordcache.raft.store.CacheStore#submit(Command.Write, Succession)}. */
     public CompletableFuture<List<Outcome>> submit(Command.Write write, Succession succession) {
         return CommandCodec.sizeBound(write) <= commandBytes() && !succession.isInTurn()

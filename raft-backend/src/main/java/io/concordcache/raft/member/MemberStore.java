@@ -198,6 +198,16 @@ public final class MemberStore implements CacheStore {
     }
 
     @Override
+    public List<CompletableFuture<List<Outcome>>> submitLoads(List<Command.PutFromLoad> loads) {
+        try {
+            loads.forEach(this::writesFor);
+            return components().writes.submitAll(loads);
+        } catch (RequestRejectedException e) {
+            return CacheStore.super.submitLoads(loads);
+        }
+    }
+
+    @Override
     public Outcome execute(Command command) {
         if (command instanceof Command.CreateCache create) {
             LogEntryValidator.checkCacheLimit(create, components().replica.state(), components().settings);

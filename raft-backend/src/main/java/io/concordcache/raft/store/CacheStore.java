@@ -33,6 +33,11 @@ public interface CacheStore extends AutoCloseable {
      */
     CompletableFuture<List<Outcome>> submit(Command command);
 
+    /** As {@link #submit(Command)} for each load of a Hibernate region, in as few log entries as possible. */
+    default List<CompletableFuture<List<Outcome>>> submitLoads(List<Command.PutFromLoad> loads) {
+        return loads.stream().map(this::submit).toList();
+    }
+
     /**
      * Like {@link #submit(Command)}, for a pipelined write of one key. The first write of a chain keeps its condition;
      * each later one instead requires the version that its predecessor stored.

@@ -28,6 +28,24 @@ public interface EntryReader extends AutoCloseable {
         return null;
     }
 
+    /** Returns whether this JVM has the result of a linearizable read of the key, which may be a miss. Does not block. */
+    default boolean isLocal(Bytes key) {
+        return true;
+    }
+
+    /** Returns the entry if this JVM has it, without a request. It may be stale, and is only a hint. */
+    default @Nullable Entry peek(Bytes key) {
+        return get(key, ReadLevel.EVENTUAL);
+    }
+
+    /**
+     * Makes one attempt to read keys into the near cache, without blocking. The future may complete on a store thread; most keys are
+     * then {@linkplain #isLocal local}. Returns null if no near cache can take them.
+     */
+    default @Nullable CompletableFuture<List<@Nullable Entry>> prefetch(List<Bytes> keys) {
+        return null;
+    }
+
     /** Returned by {@link #revision} if no revision is available. */
     long NO_REVISION = -1;
 

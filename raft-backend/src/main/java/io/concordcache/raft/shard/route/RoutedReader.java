@@ -109,6 +109,18 @@ final class RoutedReader implements EntryReader {
     }
 
     @Override
+    public boolean isLocal(Bytes key) {
+        EntryReader reader = ofOwner(key);
+        return reader != null && reader.isLocal(key);
+    }
+
+    @Override
+    public @Nullable Entry peek(Bytes key) {
+        EntryReader reader = ofOwner(key);
+        return reader == null ? null : reader.peek(key);
+    }
+
+    @Override
     public long revision(Bytes key) {
         EntryReader reader = ofOwner(key);
         return reader == null ? NO_REVISION : reader.revision(key);

@@ -149,6 +149,12 @@ public final class RoutingStore implements CacheStore {
         return cache == null ? home.submit(write, succession) : succession.inTurn(write, this::submit);
     }
 
+    /** Regions are not partitioned. */
+    @Override
+    public List<CompletableFuture<List<Outcome>>> submitLoads(List<Command.PutFromLoad> loads) {
+        return home.submitLoads(loads);
+    }
+
     @Override
     public Outcome execute(Command command) {
         if (command instanceof Command.CreateCache create) {

@@ -1,0 +1,21 @@
+package io.concordcache.hibernate.read;
+
+import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.raft.core.Bytes;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
+
+/** The cached data of one entity hierarchy, collection or natural id. */
+public interface CachedRole {
+    BaseRegion region();
+
+    /** Returns whether the session may read the key from the cache now. The entity type is null for other data. */
+    boolean isReadable(SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity);
+
+    /** Returns the tag of the values. A key must have been {@linkplain #isReadable readable}. */
+    long tag();
+
+    /** Returns whether a hit can make Hibernate load other entities or collections. */
+    boolean hasReferences();
+}

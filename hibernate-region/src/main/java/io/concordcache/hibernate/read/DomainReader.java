@@ -1,0 +1,126 @@
+package io.concordcache.hibernate.read;
+
+import io.concordcache.hibernate.codec.KeyCodec;
+import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.transaction.RegionReads;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.core.Bytes;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
+
+/** Answers Hibernate's request for one entity, collection or natural id. */
+public final class DomainReader {
+    /** Hibernate calls the cache from these methods only to check a natural id. A miss causes no additional SQL. */
+    private static final Set<String> NATURAL_ID_CHECKS = Set.of("cacheResolutionFromLoad", "multiLoad");
+
+    /** From this one, it checks whether an entity with an assigned id is new. */
+    private static final Set<String> TRANSIENCE_CHECKS = Set.of("isTransient");
+
+    private static final int CALLER_DEPTH = 8;
+
+    private DomainReader() {}
+
+    /** Returns the value by a linearizable read, or null for a miss. */
+    public static @Nullable Object read(CachedRole role, SharedSessionContractImplementor session, RegionKey key) {
+        BaseRegion region = role.region();
+        if (!role.isReadable(session, key.bytes(), key.entity())) {
+            region.counters().miss();
+            return null;
+        }
+        if (isNaturalId(key) && isSkippedCheck(region, session, key.bytes())) {
+            return null;
+        }
+        boolean isLocal = region.prepareRead(key.bytes());
+        Object value = isLocal ? region.value(key.bytes(), role.tag(), true) : readRemote(role, session, key);
+        if (value == null || (role.hasReferences() && !isWorthServing(role, session, key, value))) {
+            region.counters().miss();
+            return null;
+        }
+        region.countHit(!TransactionSync.of(session).takeArrival(region, key.bytes()) && isLocal);
+        return value;
+    }
+
+    private static boolean isNaturalId(RegionKey key) {
+        return key.entity() == null && key.collection() == null;
+    }
+
+    /** Hibernate checks the natural id of each entity that it loads, only to avoid a put. That is not worth waiting for. */
+    private static boolean isSkippedCheck(BaseRegion region, SharedSessionContractImplementor session, Bytes key) {
+        return TransactionSync.of(session).reads().query() != null
+                ? region.writer().isPending(key) || !region.reader().isLocal(key)
+                : !region.reader().isLocal(key) && isCalledFrom(NATURAL_ID_CHECKS);
+    }
+
+    /** The cache SPI does not tell why Hibernate asks. This is slow, but far cheaper than the round trip that it may save. */
+    private static boolean isCalledFrom(Set<String> methods) {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.dropWhile(frame -> !frame.getClassName().startsWith("org.hibernate."))
+                        .limit(CALLER_DEPTH)
+                        .anyMatch(frame -> methods.contains(frame.getMethodName())));
+    }
+
+    private static @Nullable Object readRemote(
+            CachedRole role, SharedSessionContractImplementor session, RegionKey key) {
+        BaseRegion region = role.region();
+        RegionReads reads = TransactionSync.of(session).reads().of(region);
+        if (reads.wasLastReadAMiss() && key.entity() != null && isCalledFrom(TRANSIENCE_CHECKS)) {
+            return null;
+        }
+        RegionReads.Prefetch earlier = reads.prefetchOf(key.bytes());
+        if (!isNaturalId(key) && (earlier == null || earlier == RegionReads.Prefetch.ARRIVED)) {
+            prefetchPending(role, session, key);
+        }
+        if (region.reader().isLocal(key.bytes())) {
+            return region.value(key.bytes(), role.tag(), true);
+        }
+        Object value = reads.isWorthAsking(key.bytes()) ? region.value(key.bytes(), role.tag(), false) : null;
+        reads.recordRemoteRead(value != null);
+        return value;
+    }
+
+    /** Prefetches a key together with the loads that are pending in the session, if there are any. */
+    private static void prefetchPending(CachedRole role, SharedSessionContractImplementor session, RegionKey key) {
+        long roundTrips = TransactionSync.of(session).reads().of(role.region()).countRoundTrip();
+        PendingLoads pending = new PendingLoads(session, key);
+        boolean isInBatch = pending.isInBatch();
+        List<?> ids = (isInBatch ? pending.takeBatch(roundTrips) : pending.guess(roundTrips))
+                .stream().filter(Objects::nonNull).toList();
+        if (ids.size() < 2) {
+            return;
+        }
+        KeyCodec keys = role.region().context().keys();
+        ReferenceWalk walk =
+                isInBatch ? ReferenceWalk.ofBatch(session, keys) : ReferenceWalk.ofSingleLoads(session, keys);
+        EntityPersister entity = key.entity();
+        String tenant = session.getTenantIdentifier();
+        for (Object id : ids) {
+            walk.add(Reference.to(
+                    entity != null
+                            ? keys.ofEntity(id, entity, session.getFactory(), tenant)
+                            : keys.ofCollection(
+                                    id, Objects.requireNonNull(key.collection()), session.getFactory(), tenant)));
+        }
+        walk.finish();
+    }
+
+    /** Prefetches what the value refers to, and returns whether a hit costs no more statements than a miss. */
+    private static boolean isWorthServing(
+            CachedRole role, SharedSessionContractImplementor session, RegionKey key, Object value) {
+        ReferenceWalk walk =
+                ReferenceWalk.ofHit(session, role.region().context().keys());
+        walk.addReferencesOf(key, value);
+        if (walk.advance()) {
+            prefetchPending(role, session, key);
+        }
+        int statements = walk.finish();
+        EntityPersister entity = key.entity();
+        return statements == 0
+                || (statements == 1 && !new PendingLoads(session, key).isInBatch())
+                || (entity != null && ReferenceWalk.isLoaded(session, entity, key.id())); // a lazy attribute is wanted
+    }
+}

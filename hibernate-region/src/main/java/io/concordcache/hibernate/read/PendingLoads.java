@@ -1,0 +1,138 @@
+package io.concordcache.hibernate.read;
+
+import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.transaction.SessionReads;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.hibernate.CacheMode;
+import org.hibernate.engine.spi.BatchFetchQueue;
+import org.hibernate.engine.spi.EntityKey;
+import org.hibernate.engine.spi.LoadQueryInfluencers;
+import org.hibernate.engine.spi.PersistenceContext;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.spi.SubselectFetch;
+import org.hibernate.event.spi.EventSource;
+import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the identifiers of the entities or collections that a session is likely to load together with a key, or right after it. */
+final class PendingLoads {
+    /** How many lazy associations each round trip so far allows to prefetch on a guess. */
+    private static final int GUESSES_PER_ROUND_TRIP = 64;
+
+    private static final int MAX_BATCHES = 16;
+
+    private final SharedSessionContractImplementor session;
+    private final PersistenceContext context;
+    private final RegionKey key;
+
+    PendingLoads(SharedSessionContractImplementor session, RegionKey key) {
+        this.session = session;
+        this.context = session.getPersistenceContextInternal();
+        this.key = key;
+    }
+
+    /** Returns whether a miss would share its statement with other loads. */
+    boolean isInBatch() {
+        return multiLoad() != null || subselect() != null || batchSize() > 1;
+    }
+
+    /** Returns the identifiers of that statement; with batch fetching, of more statements the more round trips there have been. */
+    List<?> takeBatch(long roundTrips) {
+        SessionReads.MultiLoad multiLoad = multiLoad();
+        if (multiLoad != null) {
+            TransactionSync.of(session).reads().setMultiLoad(new SessionReads.MultiLoad(multiLoad.entity(), List.of()));
+            return multiLoad.ids();
+        }
+        SubselectFetch subselect = subselect();
+        if (subselect != null) {
+            return subselect.getResultingEntityKeys().stream()
+                    .map(EntityKey::getIdentifier)
+                    .toList();
+        }
+        return queued(batchSize() * (int) Math.min(2 * roundTrips, MAX_BATCHES));
+    }
+
+    private SessionReads.@Nullable MultiLoad multiLoad() {
+        SessionReads.MultiLoad current = TransactionSync.of(session).reads().multiLoad();
+        return current != null && current.entity().equals(key.entity()) ? current : null;
+    }
+
+    private @Nullable SubselectFetch subselect() {
+        CollectionPersister collection = key.collection();
+        return collection != null
+                        && session.getLoadQueryInfluencers().effectiveSubselectFetchEnabled(collection)
+                        && isKeyedByOwnerId(collection)
+                ? context.getBatchFetchQueue()
+                        .getSubselect(session.generateEntityKey(key.id(), collection.getOwnerEntityPersister()))
+                : null;
+    }
+
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
+    static boolean isKeyedByOwnerId(CollectionPersister collection) {
+        return collection.getCollectionType().useLHSPrimaryKey();
+    }
+
+    /** Returns 1 or less unless the key is queued for batch fetching. */
+    private int batchSize() {
+        LoadQueryInfluencers influencers = session.getLoadQueryInfluencers();
+        EntityPersister entity = key.entity();
+        if (!(session instanceof EventSource)) {
+            return 0;
+        }
+        if (entity == null) {
+            return influencers.effectiveBatchSize(Objects.requireNonNull(key.collection()));
+        }
+        return context.getBatchFetchQueue().containsEntityKey(session.generateEntityKey(key.id(), entity))
+                ? influencers.effectiveBatchSize(entity)
+                : 0;
+    }
+
+    private List<?> queued(int count) {
+        BatchFetchQueue queue = context.getBatchFetchQueue();
+        EntityPersister entity = key.entity();
+        CacheMode mode = session.getCacheMode();
+        session.setCacheMode(CacheMode.IGNORE); // or the queue would ask the cache for each key
+        try {
+            return Arrays.asList(
+                    entity != null
+                            ? queue.getBatchLoadableEntityIds(entity, key.id(), count)
+                            : queue.getCollectionBatch(key.collection(), key.id(), count));
+        } finally {
+            session.setCacheMode(mode);
+        }
+    }
+
+    /**
+     * Returns the other uninitialized proxies or collections of the role, if the application seems to be initializing them in a loop.
+     * This scans the whole session, and therefore only each time that the number of round trips has doubled.
+     */
+    List<?> guess(long roundTrips) {
+        if (roundTrips < 2 || Long.bitCount(roundTrips) != 1) {
+            return List.of();
+        }
+        List<Object> ids = new ArrayList<>();
+        EntityPersister entity = key.entity();
+        if (entity == null) {
+            context.forEachCollectionEntry(
+                    (collection, entry) -> {
+                        if (!collection.wasInitialized()
+                                && Objects.equals(entry.getLoadedPersister(), key.collection())) {
+                            ids.add(entry.getLoadedKey());
+                        }
+                    },
+                    false);
+        } else if (context.getEntityHolder(session.generateEntityKey(key.id(), entity)) != null) {
+            context.getEntityHoldersByKey().forEach((other, holder) -> {
+                if (!holder.isEventuallyInitialized() && other.getPersister().equals(entity)) {
+                    ids.add(other.getIdentifier());
+                }
+            });
+        }
+        return ids.size() <= GUESSES_PER_ROUND_TRIP * roundTrips ? ids : List.of();
+    }
+}

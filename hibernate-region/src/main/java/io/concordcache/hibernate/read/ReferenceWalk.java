@@ -1,0 +1,242 @@
+package io.concordcache.hibernate.read;
+
+import io.concordcache.hibernate.codec.KeyCodec;
+import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.RegionReader;
+import io.concordcache.hibernate.store.BestEffort;
+import io.concordcache.hibernate.transaction.RegionReads;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Entry;
+import java.io.Serializable;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.hibernate.engine.spi.EntityHolder;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.CompositeType;
+import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows references through the cache as Hibernate is about to. It prefetches each level in one round trip, and counts the SQL
+ * statements that the absent entries would cost. Used once, on the session's thread.
+ */
+final class ReferenceWalk {
+    private static final int KEYS_PER_REQUEST = 1_024;
+
+    /** How many entries that the near cache does not take are worth a round trip each, instead of one statement for all. */
+    private static final int MAX_READ_ALONE = 2;
+
+    private record Target(Reference reference, CachedRole role, Bytes key) {}
+
+    private record Visit(Bytes key, FetchTree fetches) {}
+
+    private record Chunk(List<Target> targets, @Nullable CompletableFuture<List<@Nullable Entry>> entries) {}
+
+    private final SharedSessionContractImplementor session;
+    private final KeyCodec keys;
+    private final int maxStatements;
+    private final Set<Object> visited = new HashSet<>();
+    private final Deque<Target> queue = new ArrayDeque<>();
+    private final List<Target> remote = new ArrayList<>();
+    private int readAloneAllowance;
+    private int statements;
+
+    private ReferenceWalk(
+            SharedSessionContractImplementor session, KeyCodec keys, int maxStatements, int readAloneAllowance) {
+        this.session = session;
+        this.keys = keys;
+        this.maxStatements = maxStatements;
+        this.readAloneAllowance = readAloneAllowance;
+    }
+
+    /** Returns a walk that prefetches no more once a hit would cost more than the one statement of a miss. */
+    static ReferenceWalk ofHit(SharedSessionContractImplementor session, KeyCodec keys) {
+        return new ReferenceWalk(session, keys, 1, MAX_READ_ALONE);
+    }
+
+    /** Returns a walk for roots that Hibernate would load with one statement. */
+    static ReferenceWalk ofBatch(SharedSessionContractImplementor session, KeyCodec keys) {
+        return new ReferenceWalk(session, keys, Integer.MAX_VALUE, MAX_READ_ALONE);
+    }
+
+    /** Returns a walk for roots that Hibernate would load with one statement each. */
+    static ReferenceWalk ofSingleLoads(SharedSessionContractImplementor session, KeyCodec keys) {
+        return new ReferenceWalk(session, keys, Integer.MAX_VALUE, Integer.MAX_VALUE);
+    }
+
+    /** Starts at a value that has been read. */
+    void addReferencesOf(RegionKey key, Object value) {
+        visited.add(key.bytes());
+        References.scan(Reference.to(key), value, session.getFactory(), this::add);
+    }
+
+    void add(Reference reference) {
+        Object id = reference.id();
+        EntityPersister entity = reference.entity();
+        if (id == null) {
+            statements++;
+        } else if (entity == null) {
+            CollectionPersister collection = Objects.requireNonNull(reference.collection());
+            boolean isFiltered = session.getLoadQueryInfluencers().hasEnabledFilters()
+                    && collection.isAffectedByEnabledFilters(session);
+            if (!collection.hasCache() || isFiltered) {
+                addUncached(collection.getRole(), id);
+            } else if (collection.getCacheAccessStrategy() instanceof CachedRole role) {
+                addCached(reference, role, keys.ofCollectionParts(id, collection, session.getTenantIdentifier()));
+            }
+        } else if (!reference.fetches().isEmpty() || !isInSession(entity, id)) {
+            if (!entity.canReadFromCache()) {
+                addUncached(entity.getRootEntityName(), id);
+            } else if (entity.getCacheAccessStrategy() instanceof CachedRole role) {
+                addCached(reference, role, keys.ofEntityParts(id, entity, session.getTenantIdentifier()));
+            }
+        }
+    }
+
+    private void addUncached(String role, Object id) {
+        if (visited.add(List.of(role, id))) {
+            statements++;
+        }
+    }
+
+    private void addCached(Reference reference, CachedRole role, Bytes key) {
+        if (!visited.add(reference.fetches().isEmpty() ? key : new Visit(key, reference.fetches()))) {
+            return;
+        }
+        if (role.isReadable(session, key, reference.entity())) {
+            queue.add(new Target(reference, role, key));
+        } else {
+            statements++;
+        }
+    }
+
+    /** Returns false for an identifier with an association, which assembling it would load. */
+    private boolean isInSession(EntityPersister entity, Object id) {
+        Type type = entity.getIdentifierType();
+        return !hasAssociation(type) && isLoaded(session, entity, type.assemble((Serializable) id, session, null));
+    }
+
+    static boolean isLoaded(SharedSessionContractImplementor session, EntityPersister entity, Object id) {
+        EntityHolder holder =
+                session.getPersistenceContextInternal().getEntityHolder(session.generateEntityKey(id, entity));
+        return holder != null && holder.getEntity() != null && holder.isEventuallyInitialized();
+    }
+
+    private static boolean hasAssociation(Type type) {
+        return type.isAssociationType()
+                || (type.isComponentType()
+                        && Arrays.stream(((CompositeType) type).getSubtypes()).anyMatch(ReferenceWalk::hasAssociation));
+    }
+
+    /** Follows the references that this node can resolve, and returns whether the others need a round trip. */
+    boolean advance() {
+        queue.addAll(remote);
+        remote.clear();
+        for (Target target = queue.poll(); target != null; target = queue.poll()) {
+            visit(target);
+        }
+        return !remote.isEmpty() && statements <= maxStatements;
+    }
+
+    /** Completes the walk, and returns the number of statements. */
+    int finish() {
+        while (advance()) {
+            prefetch();
+        }
+        return statements;
+    }
+
+    private void visit(Target target) {
+        BaseRegion region = target.role.region();
+        region.writer().awaitPending(target.key);
+        if (expand(target)) {
+            return;
+        }
+        RegionReads.Prefetch earlier = reads(target).prefetchOf(target.key);
+        if (earlier == RegionReads.Prefetch.SKIP || region.reader().isLocal(target.key)) {
+            countAbsent(target);
+        } else if (earlier != RegionReads.Prefetch.READ_ALONE) {
+            remote.add(target);
+        } else if (readAloneAllowance-- <= 0) {
+            statements++;
+        }
+    }
+
+    /** Adds the target's own references. Returns false if this node does not have it. */
+    private boolean expand(Target target) {
+        RegionReader reader = target.role.region().reader();
+        if (!target.role.hasReferences() && target.reference.fetches().isEmpty()) {
+            return reader.containsLocally(target.key, target.role.tag());
+        }
+        Object value = reader.peek(target.key, target.role.tag());
+        if (value != null) {
+            References.scan(target.reference, value, session.getFactory(), this::add);
+        }
+        return value != null;
+    }
+
+    private void countAbsent(Target target) {
+        if (!expand(target)) { // unless it has just arrived
+            target.role.region().writer().forgetSent(target.key);
+            statements++;
+        }
+    }
+
+    private RegionReads reads(Target target) {
+        return TransactionSync.of(session).reads().of(target.role.region());
+    }
+
+    private void prefetch() {
+        long began = System.nanoTime();
+        Map<BaseRegion, List<Target>> byRegion =
+                remote.stream().collect(Collectors.groupingBy(target -> target.role.region()));
+        remote.clear();
+        List<Chunk> chunks = new ArrayList<>();
+        byRegion.forEach((region, all) -> {
+            for (int from = 0; from < all.size(); from += KEYS_PER_REQUEST) {
+                List<Target> some = all.subList(from, Math.min(all.size(), from + KEYS_PER_REQUEST));
+                chunks.add(new Chunk(
+                        some,
+                        region.reader().prefetch(some.stream().map(Target::key).toList())));
+            }
+        });
+        CompletableFuture<?>[] sent =
+                chunks.stream().map(Chunk::entries).filter(Objects::nonNull).toArray(CompletableFuture<?>[]::new);
+        if (sent.length > 0) {
+            BestEffort.await(CompletableFuture.allOf(sent));
+            byRegion.keySet().forEach(region -> region.recordWaitSince(began));
+        }
+        chunks.forEach(this::onPrefetched);
+    }
+
+    private void onPrefetched(Chunk chunk) {
+        CompletableFuture<List<@Nullable Entry>> request = chunk.entries;
+        List<@Nullable Entry> entries =
+                request != null && request.isDone() && !request.isCompletedExceptionally() ? request.join() : null;
+        for (int i = 0; i < chunk.targets.size(); i++) {
+            Target target = chunk.targets.get(i);
+            boolean mayExist = request == null || (entries != null && entries.get(i) != null);
+            if (mayExist && expand(target)) {
+                reads(target).record(target.key, RegionReads.Prefetch.ARRIVED);
+            } else if (mayExist && !target.role.region().reader().isLocal(target.key) && readAloneAllowance-- > 0) {
+                reads(target).record(target.key, RegionReads.Prefetch.READ_ALONE);
+            } else {
+                reads(target).record(target.key, RegionReads.Prefetch.SKIP);
+                countAbsent(target);
+            }
+        }
+    }
+}

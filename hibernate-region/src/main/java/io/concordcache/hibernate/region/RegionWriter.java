@@ -1,0 +1,194 @@
+package io.concordcache.hibernate.region;
+
+import io.concordcache.hibernate.store.BestEffort;
+import io.concordcache.hibernate.store.RegionHandle;
+import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.ReadLevel;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the best-effort writes of one open region, and tracks them while they are in flight. Thread-safe. */
+public final class RegionWriter {
+    private static final CompletableFuture<List<Outcome>> DONE = CompletableFuture.completedFuture(List.of());
+
+    private final StoreConnection store;
+    private final RegionHandle region;
+    private final EntryReader reader;
+
+    /** Null on a member, and without a near cache. */
+    private final @Nullable SentLoadTracker sent;
+
+    private final Map<Bytes, CompletableFuture<?>> pending = new ConcurrentHashMap<>();
+
+    RegionWriter(StoreConnection store, RegionHandle region, EntryReader reader, @Nullable SentLoadTracker sent) {
+        this.store = store;
+        this.region = region;
+        this.reader = reader;
+        this.sent = sent;
+    }
+
+    /** Sends a command without waiting; local reads of the key wait for it. Returns false if it was dropped. */
+    boolean offer(Bytes key, Command command) {
+        return track(key, store.offer(region, command), () -> DONE);
+    }
+
+    /** Like {@link #offer}, for the removal of an entry. */
+    public boolean offerInvalidation(Bytes key) {
+        forgetSent(key);
+        return offer(key, new Command.Invalidate(region.slot(key)));
+    }
+
+    /** Like {@link #offer}, for state that a transaction has loaded, which is sent in a batch. */
+    public boolean offerLoad(Bytes key, Bytes value, TransactionSync transaction) {
+        if (!store.acceptsLoad(region)) {
+            return false;
+        }
+        recordSent(key, value);
+        track(key, store.loads().add(region, load(key, value, transaction)), () -> DONE);
+        transaction.reads().onLoadQueued();
+        return true;
+    }
+
+    private Command.PutFromLoad load(Bytes key, Bytes value, TransactionSync transaction) {
+        return new Command.PutFromLoad(region.slot(key), transaction.getCachingTimestamp(), value);
+    }
+
+    /** Like {@link #offerLoad}, but follows all earlier loads, and evicts the current entry if it does not replace it. */
+    public boolean refresh(Bytes key, Bytes value, TransactionSync transaction) {
+        store.loads().flush();
+        recordSent(key, value);
+        boolean isSent = track(key, store.offer(region, load(key, value, transaction)), () -> evict(key));
+        if (!isSent) {
+            discard(key);
+        }
+        return isSent;
+    }
+
+    /** Evicts an entry that a refresh cannot replace. Waits only if too many loads are in flight. */
+    public void discard(Bytes key) {
+        store.loads().flush();
+        forgetSent(key);
+        if (!offer(key, eviction(key))) {
+            var unused = store.read(region, () -> store.store().execute(eviction(key)));
+        }
+    }
+
+    /**
+     * Tracks a command while it is in flight. Returns false if it was dropped.
+     *
+     * @param ifRefused runs on a store thread if the command fails or its condition does not hold; must not block
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose awaits the nested future
+    private boolean track(
+            Bytes key,
+            @Nullable CompletableFuture<List<Outcome>> offered,
+            Supplier<CompletableFuture<List<Outcome>>> ifRefused) {
+        if (offered == null) {
+            return false;
+        }
+        CompletableFuture<?> done = offered.handle((outcomes, failure) -> {
+                    if (failure == null && outcomes.get(0).status() == Outcome.Status.HELD) {
+                        return DONE;
+                    }
+                    forgetSent(key);
+                    // A query result may also have been meant to replace the entry.
+                    return failure != null && StoreConnection.isFull(failure) ? evict(key) : ifRefused.get();
+                })
+                .thenCompose(next -> next);
+        pending.put(key, done);
+        var unused = done.whenComplete((outcomes, failure) -> pending.remove(key, done));
+        return true;
+    }
+
+    private CompletableFuture<List<Outcome>> evict(Bytes key) {
+        return store.store().submit(eviction(key));
+    }
+
+    private Command eviction(Bytes key) {
+        return new Command.Write(region.cacheId(), key, Condition.PRESENT, Mutation.EVICT);
+    }
+
+    public boolean isPending(Bytes key) {
+        return pending.containsKey(key);
+    }
+
+    /** Waits for this node's write of the key, if one is in flight. After a timeout, nobody waits for those now in flight. */
+    public void awaitPending(Bytes key) {
+        CompletableFuture<?> done = pending.get(key);
+        if (done != null && !done.isDone()) {
+            long began = System.nanoTime();
+            store.loads().flush();
+            if (!BestEffort.await(done)) {
+                pending.clear();
+            }
+            region.recordWaitSince(began);
+        }
+    }
+
+    void awaitAllPending() {
+        store.loads().flush();
+        BestEffort.await(CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new)));
+    }
+
+    /**
+     * Returns whether this client has already stored the same value and the entry is probably still there. Another node
+     * may have cleared the region since, so each transaction verifies the first such entry in the background.
+     */
+    public boolean wasSent(Bytes key, Bytes value, TransactionSync transaction) {
+        SentLoadTracker tracker = sent;
+        if (tracker == null || !tracker.contains(key, value)) {
+            return false;
+        }
+        if (isPending(key) || !transaction.reads().of(region).isFirstVerification()) {
+            return true;
+        }
+        CompletableFuture<List<@Nullable Entry>> read = store.read(region, () -> reader.prefetch(List.of(key)));
+        if (read != null) {
+            var unused = read.thenAccept(found -> {
+                if (found.get(0) == null) {
+                    tracker.clear();
+                }
+            });
+        } else if (store.read(region, () -> reader.get(key, ReadLevel.LINEARIZABLE)) == null) { // without read leases
+            tracker.clear();
+        }
+        return tracker.contains(key, value);
+    }
+
+    /** Records that this node is storing a value; see {@link #wasSent}. */
+    public void recordSent(Bytes key, Bytes value) {
+        if (sent != null) {
+            sent.add(key, value);
+        }
+    }
+
+    public void forgetSent(Bytes key) {
+        if (sent != null) {
+            sent.remove(key);
+        }
+    }
+
+    void forgetAllSent() {
+        if (sent != null) {
+            sent.clear();
+        }
+    }
+
+    void close() {
+        if (sent != null) {
+            sent.close();
+        }
+    }
+}

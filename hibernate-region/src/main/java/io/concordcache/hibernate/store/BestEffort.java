@@ -1,0 +1,30 @@
+package io.concordcache.hibernate.store;
+
+import io.concordcache.raft.log.Log;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+
+/** Bounded waits for requests whose failure costs only a miss. */
+public final class BestEffort {
+    private static final Logger LOG = Log.of(BestEffort.class);
+    private static final long TIMEOUT_MILLIS = 1_000;
+
+    private BestEffort() {}
+
+    /** Waits for a request to complete or fail. Returns false after a timeout. */
+    public static boolean await(CompletableFuture<?> request) {
+        try {
+            var unused = request.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            LOG.debug("A load or a prefetch has failed", e);
+        } catch (TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return true;
+    }
+}

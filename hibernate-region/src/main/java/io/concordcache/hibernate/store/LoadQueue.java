@@ -1,0 +1,87 @@
+package io.concordcache.hibernate.store;
+
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+
+/**
+ * Collects the state that sessions load, to put it into the store in batches. A delay is safe, because the store rejects a load if
+ * its key was written after the transaction began. Thread-safe.
+ */
+public final class LoadQueue {
+    /** With this many loads queued, the background thread sends them. */
+    private static final int BATCH_SIZE = 512;
+
+    /** With this many, it has fallen behind, and the caller does. */
+    private static final int MAX_QUEUED = 2_048;
+
+    record Load(RegionHandle region, Command.PutFromLoad command, CompletableFuture<List<Outcome>> outcomes) {}
+
+    private final RetryTimer timer;
+    private final Consumer<List<Load>> sender;
+
+    /** Held while a batch is submitted, so that what follows a flush also follows all earlier loads. */
+    private final ReentrantLock sending = new ReentrantLock();
+
+    // Guarded by this.
+    private List<Load> queued = new ArrayList<>();
+    private boolean isFlushDue;
+
+    /** @param sender submits loads, and completes their outcomes later */
+    LoadQueue(RetryTimer timer, Consumer<List<Load>> sender) {
+        this.timer = timer;
+        this.sender = sender;
+    }
+
+    /** Queues a load. The caller must later call {@link #flush} or {@link #flushInBackground}. */
+    public CompletableFuture<List<Outcome>> add(RegionHandle region, Command.PutFromLoad command) {
+        Load load = new Load(region, command, new CompletableFuture<>());
+        int size;
+        synchronized (this) {
+            queued.add(load);
+            size = queued.size();
+        }
+        if (size >= MAX_QUEUED) {
+            flush();
+        } else if (size >= BATCH_SIZE) {
+            flushInBackground();
+        }
+        return load.outcomes;
+    }
+
+    /** Submits the queued loads, without waiting for their outcomes. */
+    public void flush() {
+        List<Load> batch = List.of();
+        sending.lock();
+        try {
+            batch = takeAll();
+            if (!batch.isEmpty()) {
+                sender.accept(batch);
+            }
+        } catch (RuntimeException | Error e) {
+            batch.forEach(load -> load.outcomes.completeExceptionally(e));
+            throw e;
+        } finally {
+            sending.unlock();
+        }
+    }
+
+    private synchronized List<Load> takeAll() {
+        List<Load> all = queued;
+        queued = new ArrayList<>();
+        isFlushDue = false;
+        return all;
+    }
+
+    public synchronized void flushInBackground() {
+        if (!isFlushDue && !queued.isEmpty()) {
+            isFlushDue = true;
+            var unused = timer.schedule(this::flush, Duration.ZERO);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.concordcache.hibernate.transaction;
+
+import io.concordcache.raft.core.Bytes;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What one transaction has learned from its remote reads of one region. Confined to the session's thread. */
+public final class RegionReads {
+    /** After this many consecutive remote misses, only one in as many reads goes to the store, until one hits. */
+    private static final int MISS_STREAK = 8;
+
+    /** Bounds the memory of a long transaction. */
+    private static final int MAX_KEYS = 1 << 16;
+
+    /** The result of a prefetch. */
+    public enum Prefetch {
+        /** The entry has arrived in the near cache, and has not been read yet. */
+        ARRIVED,
+        /** The near cache did not take the entry, so it is read by itself. */
+        READ_ALONE,
+        /** The store is not asked again: unless the near cache has the entry, it is a miss. */
+        SKIP
+    }
+
+    private final Map<Bytes, Prefetch> prefetched = new HashMap<>();
+    private long misses;
+    private long roundTrips;
+    private boolean isVerified;
+
+    RegionReads() {}
+
+    public @Nullable Prefetch prefetchOf(Bytes key) {
+        return prefetched.get(key);
+    }
+
+    public void record(Bytes key, Prefetch result) {
+        if (prefetched.size() >= MAX_KEYS) {
+            prefetched.clear();
+        }
+        prefetched.put(key, result);
+    }
+
+    /** Returns true for the first read of an entry that a prefetch has brought. */
+    public boolean takeArrival(Bytes key) {
+        return !prefetched.isEmpty() && prefetched.remove(key, Prefetch.ARRIVED);
+    }
+
+    /** Counts a read that needs the store, and returns its number, from 1. */
+    public long countRoundTrip() {
+        return ++roundTrips;
+    }
+
+    /** Records the result of a single read that the near cache could not serve, whether or not it was sent. */
+    public void recordRemoteRead(boolean isHit) {
+        misses = isHit ? 0 : misses + 1;
+    }
+
+    public boolean wasLastReadAMiss() {
+        return misses > 0;
+    }
+
+    /** Returns whether a single read is worth its round trip. */
+    public boolean isWorthAsking(Bytes key) {
+        return prefetchOf(key) != Prefetch.SKIP && (misses < MISS_STREAK || misses % MISS_STREAK == 0);
+    }
+
+    /** Returns true once: the transaction then verifies the region's record of sent loads. */
+    public boolean isFirstVerification() {
+        boolean isFirst = !isVerified;
+        isVerified = true;
+        return isFirst;
+    }
+}

@@ -1,0 +1,106 @@
+package io.concordcache.hibernate.transaction;
+
+import io.concordcache.hibernate.store.LoadQueue;
+import io.concordcache.hibernate.store.RegionHandle;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.sql.exec.spi.JdbcOperationQuery;
+import org.jspecify.annotations.Nullable;
+
+/** What one session is reading. It holds hints that save round trips, and never a cached value. Confined to the session's thread. */
+public final class SessionReads {
+    /** A transaction submits this many loads itself, which is cheaper than waking the background thread. */
+    private static final int MAX_DIRECT_LOADS = 8;
+
+    /** A statement in progress. */
+    public static final class Query {
+        private final JdbcOperationQuery statement;
+        private @Nullable Runnable onEnd;
+
+        private Query(JdbcOperationQuery statement) {
+            this.statement = statement;
+        }
+
+        public JdbcOperationQuery statement() {
+            return statement;
+        }
+
+        /** Sets what runs when the statement ends, and returns whether that replaces something. */
+        public boolean setOnEnd(@Nullable Runnable action) {
+            boolean wasSet = onEnd != null;
+            onEnd = action;
+            return wasSet;
+        }
+    }
+
+    /** A load of several entities in progress, with the ids that have not been prefetched. */
+    public record MultiLoad(EntityPersister entity, List<?> ids) {}
+
+    private final LoadQueue queue;
+    private final Map<RegionHandle, RegionReads> regions = new HashMap<>();
+    private @Nullable Query query;
+    private @Nullable MultiLoad multiLoad;
+    private long loads;
+    private boolean hasQueuedLoads;
+
+    SessionReads(LoadQueue queue) {
+        this.queue = queue;
+    }
+
+    public RegionReads of(RegionHandle region) {
+        return regions.computeIfAbsent(region, first -> new RegionReads());
+    }
+
+    /** Forgets what the previous transaction has learned. */
+    void reset() {
+        regions.clear();
+        loads = 0;
+    }
+
+    public @Nullable Query query() {
+        return query;
+    }
+
+    /** Returns what must run after the statement. */
+    public Runnable beginQuery(JdbcOperationQuery statement) {
+        Query outer = query;
+        Query started = new Query(statement);
+        query = started;
+        return () -> {
+            query = outer;
+            if (started.onEnd != null) {
+                started.onEnd.run();
+            }
+            sendLoads();
+        };
+    }
+
+    public @Nullable MultiLoad multiLoad() {
+        return multiLoad;
+    }
+
+    public void setMultiLoad(@Nullable MultiLoad current) {
+        multiLoad = current;
+    }
+
+    /** Sends a queued load with the others of its statement. */
+    public void onLoadQueued() {
+        loads++;
+        hasQueuedLoads = true;
+        sendLoads();
+    }
+
+    private void sendLoads() {
+        if (query != null || !hasQueuedLoads) {
+            return;
+        }
+        hasQueuedLoads = false;
+        if (loads <= MAX_DIRECT_LOADS) {
+            queue.flush();
+        } else {
+            queue.flushInBackground();
+        }
+    }
+}

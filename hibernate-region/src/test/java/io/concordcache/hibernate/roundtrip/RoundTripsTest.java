@@ -1,0 +1,284 @@
+package io.concordcache.hibernate.roundtrip;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.hibernate.Databases;
+import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.roundtrip.Library.Author;
+import io.concordcache.hibernate.roundtrip.Library.Book;
+import io.concordcache.hibernate.roundtrip.Library.Card;
+import io.concordcache.hibernate.roundtrip.Library.Note;
+import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.settings.ClientSettings;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
+import org.hibernate.Hibernate;
+import org.hibernate.SessionFactory;
+import org.hibernate.cache.spi.CacheImplementor;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Counts a client's requests, and compares the SQL statements of each role with those of the same application without a cache. */
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RoundTripsTest {
+    private static final List<Integer> SIZES = List.of(100, 1_000);
+
+    /** Bounds a client's requests, including those that put and revalidate its loads in the background. */
+    private static final int MAX_REQUESTS = 40;
+
+    /** @param waits awaited round trips; one that serves several regions counts for each */
+    private record Cost(long statements, long waits, long requests) {}
+
+    private final Databases database = new Databases();
+    private LocalCluster cluster;
+    private ClientStore store;
+    private SessionFactory uncached;
+    private SessionFactory single;
+    private SessionFactory member;
+    private SessionFactory client;
+    private SessionFactory withoutNearCache;
+
+    @BeforeAll
+    void start() throws IOException {
+        uncached = database.open(
+                Map.of("hibernate.cache.use_second_level_cache", "false", "hibernate.cache.use_query_cache", "false"),
+                Library.ENTITIES);
+        SIZES.forEach(size -> uncached.inTransaction(session -> Library.addShelf(session, size)));
+        cluster = LocalCluster.start(3);
+        store = ClientStore.connect(ClientSettings.of("concord", cluster.members()));
+        single = open(Map.of());
+        member = open(Map.of("store", cluster.store(cluster.members().get(0).id())));
+        client = open(Map.of("store", store));
+        withoutNearCache = open(Map.of("store", store, "near-cache-max-entries", "0"));
+    }
+
+    private SessionFactory open(Map<String, Object> settings) {
+        Map<String, Object> all = new HashMap<>(
+                Map.of("hibernate.cache.region.factory_class", "concord", "hibernate.jdbc.batch_size", "1000"));
+        settings.forEach((name, value) -> all.put("hibernate.cache.concord." + name, value));
+        return database.open(all, Library.ENTITIES);
+    }
+
+    @AfterAll
+    void stop() {
+        List.of(withoutNearCache, client, member, single, uncached).forEach(SessionFactory::close);
+        store.close();
+        cluster.close();
+    }
+
+    private long requests(String... types) {
+        Map<String, Long> sent = store.counters().requests();
+        return Stream.of(types).mapToLong(type -> sent.getOrDefault(type, 0L)).sum();
+    }
+
+    private Cost total(SessionFactory factory) {
+        CacheImplementor cache = factory.unwrap(SessionFactoryImplementor.class).getCache();
+        long waits = factory == uncached
+                ? 0
+                : cache.getCacheRegionNames().stream()
+                        .mapToLong(name ->
+                                ((BaseRegion) cache.getRegion(name)).counters().waits())
+                        .sum();
+        return new Cost(
+                factory.getStatistics().getPrepareStatementCount(),
+                waits,
+                requests("Read", "ReadToKeep", "ConditionalRead", "Append", "AppendAndRead", "Forward"));
+    }
+
+    private Cost cost(SessionFactory factory, Runnable work) {
+        Cost before = total(factory);
+        work.run();
+        awaitLoads(factory);
+        Cost after = total(factory);
+        return new Cost(
+                after.statements - before.statements, after.waits - before.waits, after.requests - before.requests);
+    }
+
+    /** Counting the entries of a region waits for its loads. */
+    private static void awaitLoads(SessionFactory factory) {
+        var statistics = factory.getStatistics();
+        for (String region : statistics.getSecondLevelCacheRegionNames()) {
+            statistics.getCacheRegionStatistics(region).getElementCountInMemory();
+        }
+    }
+
+    private Cost read(SessionFactory factory, Page page, int size) {
+        return cost(
+                factory,
+                () -> factory.inTransaction(
+                        session -> assertThat(page.read.apply(session, size)).isEqualTo(size)));
+    }
+
+    /** Repeats a scenario, because a lease that lapses on a busy machine adds round trips. */
+    private static void eventually(ThrowingRunnable scenario) {
+        await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(60))
+                .untilAsserted(scenario);
+    }
+
+    private static void assertAtMost(String state, Cost cost, long statements, long waits) {
+        assertThat(cost.statements).as("statements, %s", state).isLessThanOrEqualTo(statements);
+        assertThat(cost.waits).as("round trips, %s", state).isLessThanOrEqualTo(waits);
+        assertThat(cost.requests).as("requests, %s", state).isLessThanOrEqualTo(MAX_REQUESTS);
+    }
+
+    private static void evictElements(SessionFactory factory) {
+        factory.getCache().evictEntityData(Book.class);
+        factory.getCache().evictEntityData(Author.class);
+    }
+
+    private void cacheOnTheMember(Page page, int size) {
+        client.getCache().evictAllRegions();
+        eventually(() -> assertThat(read(member, page, size).statements).isLessThanOrEqualTo(page.statementsWhenWarm));
+    }
+
+    private void checkOnTheClient(Page page, int size) {
+        long statements = read(uncached, page, size).statements;
+        eventually(() -> {
+            client.getCache().evictAllRegions();
+            assertAtMost("cold", read(client, page, size), statements, 2);
+            assertAtMost("read again", read(client, page, size), page.statementsWhenWarm, 0);
+        });
+        eventually(() -> {
+            cacheOnTheMember(page, size);
+            assertAtMost("cached by another node", read(client, page, size), page.statementsWhenWarm, page.maxWaits);
+        });
+        eventually(() -> {
+            evictElements(client);
+            assertAtMost("elements evicted", read(client, page, size), statements, 2);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aHundredEntitiesCostAClientFewRoundTrips(Page page) {
+        checkOnTheClient(page, 100);
+    }
+
+    @Tag("one-version")
+    @ParameterizedTest
+    @EnumSource
+    void aThousandEntitiesCostNoMore(Page page) {
+        checkOnTheClient(page, 1_000);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aHitNeverCostsMoreSqlThanNoCache(Page page) {
+        long statements = read(uncached, page, 100).statements;
+        for (SessionFactory factory : List.of(single, member, withoutNearCache)) {
+            assertAtMost("any state", read(factory, page, 100), statements, 10);
+            assertAtMost(
+                    "read again",
+                    read(factory, page, 100),
+                    factory == single ? page.statementsWhenWarm : statements,
+                    10);
+            for (long id : List.of(110L, 120L)) {
+                factory.getCache().evict(Book.class, id);
+                factory.getCache().evict(Author.class, id + 1);
+            }
+            assertAtMost("some elements evicted", read(factory, page, 100), statements, 10);
+            evictElements(factory);
+            assertAtMost("all elements evicted", read(factory, page, 100), statements, 10);
+        }
+    }
+
+    @Test
+    void aCollectionWithOneAbsentElementLoadsOnlyThat() {
+        read(single, Page.COLLECTION, 100);
+        single.getCache().evict(Book.class, 150L);
+        long loaded = single.getStatistics().getEntityLoadCount();
+
+        assertThat(read(single, Page.COLLECTION, 100).statements).isOne();
+        assertThat(single.getStatistics().getEntityLoadCount() - loaded).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 1_000})
+    void insertsAndDeletesWaitForALockAndAnUnlock(int size) {
+        Cost insert = cost(
+                client,
+                () -> client.inTransaction(
+                        session -> Library.ids(size).forEach(id -> session.persist(Library.card(-id)))));
+        Cost delete = cost(
+                client,
+                () -> client.inTransaction(session -> session.createQuery("from Card where id < 0", Card.class)
+                        .list()
+                        .forEach(session::remove)));
+
+        int regions = 3; // entities, natural ids and timestamps
+        assertAtMost("insert", insert, 1, 2 * regions + 1);
+        assertThat(delete.waits).isLessThanOrEqualTo(2 * (regions + 1));
+        assertThat(delete.requests)
+                .isLessThan(2L * size); // evictions in the background, in as few requests as time allows
+        member.inTransaction(
+                session -> assertThat(session.bySimpleNaturalId(Card.class).getReference("code-" + size))
+                        .isNull());
+    }
+
+    @Test
+    void theLoadsOfAStatementShareALogEntry() {
+        eventually(() -> {
+            client.getCache().evictAllRegions();
+            long before = requests("Append", "AppendAndRead");
+            read(client, Page.FIND_MULTIPLE, 100);
+            assertThat(requests("Append", "AppendAndRead") - before).isOne();
+        });
+    }
+
+    @Test
+    void proxiesThatAreInitializedInALoopArePrefetched() {
+        eventually(() -> {
+            cacheOnTheMember(Page.FIND_MULTIPLE, 100);
+            assertAtMost(
+                    "cached by another node",
+                    cost(
+                            client,
+                            () -> client.inTransaction(session ->
+                                    Page.initialize(Page.query(session, Note.class, 100), note -> note.book))),
+                    1,
+                    2);
+        });
+    }
+
+    @Test
+    void aTransactionThatKeepsMissingAsksLessOftenButTheNextOneHits() {
+        eventually(() -> client.inSession(session -> {
+            cacheOnTheMember(Page.FIND_MULTIPLE, 100);
+            session.beginTransaction();
+            Cost misses = cost(client, () -> Library.ids(100).forEach(id -> session.find(Book.class, -id)));
+            session.getTransaction().commit();
+
+            assertAtMost("absent rows", misses, 100, 20);
+            assertAtMost("a single find", cost(client, () -> session.find(Book.class, 100L)), 0, 1);
+        }));
+    }
+
+    @Test
+    void aPrefetchedEntityIsNotServedAfterItHasChanged() {
+        cacheOnTheMember(Page.BATCH_OF_PROXIES, 100);
+        client.inTransaction(session -> {
+            Page.initialize(Page.query(session, Book.class, 100).subList(0, 1), book -> book.author);
+            member.inTransaction(writer -> writer.find(Author.class, 150L).name = "changed");
+
+            assertThat(Hibernate.unproxy(session.find(Author.class, 150L), Author.class).name)
+                    .isEqualTo("changed");
+        });
+    }
+}
