@@ -188,6 +188,7 @@
       io.concordcache.raft.store.Observers
       io.concordcache.raft.store.OutcomeUnknownException
       io.concordcache.raft.store.ReadLevel
+      io.concordcache.raft.store.RegionUse
       io.concordcache.raft.store.RequestRejectedException
       io.concordcache.raft.store.ShardMetrics
       io.concordcache.raft.store.StartException

@@ -9,6 +9,7 @@ import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryUse;
+import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.StoreMetrics;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +40,7 @@ final class ClusterRoutes {
                 Route.open("/health/live", request -> live()),
                 Route.open("/health/ready", request -> ready()),
                 Route.any("/v1/me", ClusterRoutes::me),
-                Route.any("/v1/status", request -> status()),
+                Route.any("/v1/status", this::status),
                 Route.any("/v1/members", request -> members()),
                 Route.any("/v1/shards", request -> shards()),
                 Route.cluster("POST", "/v1/members", this::add),
@@ -103,7 +105,7 @@ final class ClusterRoutes {
         return roles.stream().sorted().map(ClusterRoutes::lower).toList();
     }
 
-    private AdminResponse status() {
+    private AdminResponse status(HttpRequest request) {
         ClusterStatus status = store.admin().status();
         StoreMetrics metrics = store.metrics();
         StoreMetrics.MemberMetrics own = metrics.member();
@@ -175,8 +177,28 @@ final class ClusterRoutes {
                 status.leaderName(),
                 "term",
                 status.term(),
+                "regions",
+                regions(status, request),
                 "members",
                 members));
+    }
+
+    /** Sums over the members, for the Hibernate regions on which the caller has a role. */
+    private static List<Map<String, @Nullable Object>> regions(ClusterStatus status, HttpRequest request) {
+        Map<String, RegionUse> totals = new TreeMap<>();
+        for (MemberStatus member : status.members()) {
+            member.regions().forEach((cache, use) -> totals.merge(cache, use, RegionUse::plus));
+        }
+        totals.keySet().removeIf(cache -> request.caller().roles(cache).isEmpty());
+        List<Map<String, @Nullable Object>> regions = new ArrayList<>();
+        totals.forEach((cache, use) -> regions.add(Json.object(
+                "cache", cache,
+                "localHits", use.localHits(),
+                "remoteHits", use.remoteHits(),
+                "misses", use.misses(),
+                "waits", use.waits(),
+                "waitedMillis", TimeUnit.NANOSECONDS.toMicros(use.waitedNanos()) / 1000.0)));
+        return regions;
     }
 
     private static @Nullable Map<String, @Nullable Object> memory(@Nullable MemoryUse use) {

@@ -323,9 +323,10 @@ function showShards(view) {
   }
 }
 
+const hitRatio = (hits, misses) => hits + misses ? (100 * hits / (hits + misses)).toFixed(1) + ' %' : '–';
+
 const entriesOf = new Map();
 function cacheRow(cache) {
-  const reads = cache.hits + cache.misses;
   entriesOf.set(cache.name, cache.entries);
   const bounds = [];
   if (cache.maxEntries !== null) {
@@ -351,9 +352,18 @@ function cacheRow(cache) {
   return row(
     name, element('td', count(cache.entries), 'number'), element('td', bytes(cache.bytes), 'number'),
     element('td', bounds.join(', ') || '–', 'number wide'),
-    element('td', reads ? (100 * cache.hits / reads).toFixed(1) + ' %' : '–', 'number'),
+    element('td', hitRatio(cache.hits, cache.misses), 'number'),
     element('td', count(cache.puts), 'number wide'), element('td', count(cache.evictions), 'number wide'),
     element('td', count(cache.expirations), 'number wide'), actions);
+}
+
+function regionRow(region) {
+  const hits = Number(region.localHits) + Number(region.remoteHits);
+  const time = millis => millis < 1000 ? millis.toFixed(millis < 10 ? 3 : 0) + ' ms' : duration(millis);
+  const waited = Number(region.waitedMillis);
+  const figures = [count(region.localHits), count(region.remoteHits), count(region.misses), hitRatio(hits, Number(region.misses)),
+    count(region.waits), time(waited), hits ? time(waited / hits) : '–'];
+  return row(element('td', region.cache.replace(/^hibernate:/, ''), 'name'), ...figures.map(figure => element('td', figure, 'number')));
 }
 
 const mayWrite = new Set();
@@ -634,6 +644,8 @@ async function look() {
   document.title = 'Concord ' + status.cluster;
   fill($('member-rows'), status.members, memberRow);
   fill($('client-rows'), status.members, clientRow);
+  fill($('region-rows'), status.regions, regionRow);
+  $('regions').hidden = status.regions.length === 0;
   const wrong = condition(health, status.members, status.memoryWarning);
   $('state').classList.toggle('warn', health.healthy);
   banner($('state'), wrong);

@@ -40,6 +40,8 @@ class MonitoringIT {
         try (AdminPortFixture port = AdminPortFixture.start(null)) {
             var made = port.store().execute(new Command.CreateCache(CacheDefinition.named("orders")));
             assertThat(made.held()).isTrue();
+            var region = port.store().execute(new Command.CreateCache(CacheDefinition.named("hibernate:Item")));
+            assertThat(region.held()).isTrue();
             var partitioned = port.store()
                     .execute(new Command.CreateCache(
                             CacheDefinition.named("pages").withPartitioned(true)));

@@ -3,6 +3,7 @@ package io.concordcache.metrics;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.EngineMetric;
+import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreMetrics.CacheMetrics;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -546,7 +548,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                 meters.add(counter(
                         "concord.cache.expirations", "Entries expired", with, () -> stored(name, Stored::expirations)));
             }
-            String gets = "Reads by this process; counted only if the cache has statistics enabled";
+            String gets = "Reads by this process; counted for Hibernate regions and caches with statistics enabled";
             meters.add(counter(
                     "concord.cache.gets",
                     gets,
@@ -573,7 +575,21 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                     "Loaded values that were not stored because their key was written, removed or cleared meanwhile",
                     with,
                     () -> used(name, of -> of.use().refusedLoads())));
+            if (cache.isRegion()) {
+                Supplier<RegionUse> local = () -> region(name, of -> of.use().region());
+                meters.addAll(new RegionMeters("concord.region", "this process", with, local).register(registry));
+                if (cache.stored() != null) {
+                    Supplier<RegionUse> reported = () -> region(name, CacheMetrics::clientUse);
+                    meters.addAll(new RegionMeters("concord.client.region", "this member's clients", with, reported)
+                            .register(registry));
+                }
+            }
             return meters;
+        }
+
+        private RegionUse region(String cache, Function<CacheMetrics, RegionUse> of) {
+            CacheMetrics known = sample().caches.get(cache);
+            return known == null ? RegionUse.NONE : of.apply(known);
         }
 
         private double stored(String cache, ToLongFunction<Stored> of) {

@@ -17,6 +17,7 @@ import io.concordcache.admin.AdminSettings;
 import io.concordcache.admin.CacheText;
 import io.concordcache.admin.EntryText;
 import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
@@ -24,8 +25,10 @@ import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RegionUse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -191,6 +194,17 @@ abstract class ConsoleFixture {
                         EntryText.key(EntryText.KeyType.STRING, i < hits ? name + "-0" : "none-" + i),
                         ReadLevel.EVENTUAL);
             }
+        }
+    }
+
+    /** Returns once a client has reported this use of a region to the second member. */
+    void useRegion(String region, RegionUse use) {
+        String name = CacheDefinition.nameOfRegion(region);
+        assertThat(cache(name, 40)).isPositive();
+        try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", List.of(members.get(1))))) {
+            var unused = client.countUse(name, () -> new CacheUse(use));
+            page.waitForCondition(() -> cluster.store("a").admin().status().members().stream()
+                    .anyMatch(member -> use.equals(member.regions().get(name))));
         }
     }
 

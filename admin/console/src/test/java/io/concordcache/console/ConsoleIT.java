@@ -17,6 +17,7 @@ import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
 import java.time.Duration;
@@ -91,6 +92,15 @@ class ConsoleIT extends ConsoleFixture {
                         .equals(List.of("1", "1", "1", "0"));
             });
         }
+    }
+
+    @Test
+    void showsWhetherARegionPays() {
+        useRegion("shop.Product", new RegionUse(1400, 100, 500, 120, 150_000_000));
+        signIn("look-token");
+        within(page.locator("#regions")).isVisible();
+        within(row("region-rows", "shop.Product").locator("td"))
+                .hasText(new String[] {"shop.Product", "1,400", "100", "500", "75.0 %", "120", "150 ms", "0.100 ms"});
     }
 
     @Test
@@ -230,10 +240,13 @@ class ConsoleIT extends ConsoleFixture {
             signIn("boss-token");
             within(page.locator("#health")).hasText(Pattern.compile("healthy, leader .*"));
 
+            within(page.locator("#member-rows tr")).hasCount(3);
+            within(page.locator("#regions")).isHidden();
+
             own.stop("c");
             within(state).hasText("Member c does not respond; the others still serve reads and writes.");
             within(row("member-rows", all.get(2).address())).containsText("unreachable");
-            within(row("member-rows", all.get(2).address()).locator("td[data-label=Copies]"))
+            within(page.locator("#client-rows td[data-label='Cached keys']").nth(2))
                     .hasText("–");
             within(page.locator("#health")).hasText(Pattern.compile("healthy, leader [ab].*"));
 
@@ -318,6 +331,7 @@ class ConsoleIT extends ConsoleFixture {
     void fitsNarrowScreens() {
         long id = cache("orders", 3);
         assertThat(id).isPositive();
+        useRegion("com.example.warehouse.inventory.model.StockItem.reservations", new RegionUse(1L << 40, 1, 1, 1, 1));
         open(ColorScheme.LIGHT, 360, 740);
         signIn("boss-token");
         within(row("cache-rows", "orders").first()).isVisible();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
+import io.concordcache.raft.store.RegionUse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +25,8 @@ class PicturesIT extends ConsoleFixture {
             assertThat(id).isPositive();
             readAsClient(name, 90 - name.length(), name.length());
         }
+        useRegion("shop.Product", new RegionUse(48_210, 1_340, 412, 655, 720_000_000));
+        useRegion("shop.Stock", new RegionUse(310, 520, 2_870, 4_105, 4_900_000_000L));
         record Look(String name, ColorScheme scheme, int width, int height) {}
         for (Look look : List.of(
                 new Look("console-light", ColorScheme.LIGHT, 1280, 1000),

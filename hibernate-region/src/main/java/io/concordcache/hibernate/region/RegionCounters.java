@@ -2,6 +2,7 @@ package io.concordcache.hibernate.region;
 
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
+import io.concordcache.raft.store.RegionUse;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -59,11 +60,13 @@ public final class RegionCounters implements AutoCloseable {
     /** Publishes the counts in the store's metrics, unless they are already published. */
     public synchronized void register(CacheStore store, String cacheName) {
         if (registration == null) {
-            registration = store.countUse(cacheName, () -> new CacheUse(localHits() + remoteHits(), misses(), 0, 0));
+            registration = store.countUse(
+                    cacheName,
+                    () -> new CacheUse(new RegionUse(localHits(), remoteHits(), misses(), waits(), waitedNanos())));
         }
     }
 
-    /** Stops publishing the counts. */
+    /** Ends the registration. The store keeps the final counts. */
     @Override
     public synchronized void close() {
         if (registration != null) {

@@ -114,6 +114,7 @@ public final class ClientStore implements CacheStore {
     private final Traces traces;
     private final boolean ownsMemory;
     private final CacheUses uses = new CacheUses();
+    private final RegionReporter regionReporter = new RegionReporter();
     private final ClientCounters counters = new ClientCounters();
 
     /** Includes the counters of this client's shards, also of removed ones, so that the totals never decrease. */
@@ -304,7 +305,7 @@ public final class ClientStore implements CacheStore {
     private void refreshMembers() {
         long idle = counters.idleIntervals.incrementAndGet();
         if (idle < IDLE_REFRESH_INTERVALS || idle % IDLE_REFRESH_INTERVALS == 0 || servers.needsForwarding()) {
-            servers.refreshAsync();
+            servers.refreshAsync(regionReporter.nextProbe(uses.now()));
         }
     }
 

@@ -246,9 +246,9 @@ final class ServerPool {
      * Refreshes the member list in the background. With dynamic membership, the client would be stranded once all
      * members that it knows have left.
      */
-    void refreshAsync() {
+    void refreshAsync(Request probe) {
         Member asked = current();
-        var unused = send(asked).whenComplete((answer, failure) -> {
+        var unused = send(asked, probe).whenComplete((answer, failure) -> {
             if (failure != null) {
                 probeAll();
             } else if (indirect && answer instanceof Response.ProbeResult here) {
@@ -273,7 +273,18 @@ final class ServerPool {
 
     /** Sends a background probe, which belongs to no trace. */
     private CompletableFuture<Response> send(Member member) {
-        return trackProbe(member, channels.callWhenConnected(member, new Request.Probe(null), PROBE_TIMEOUT));
+        return send(member, new Request.Probe(null));
+    }
+
+    /** A plain probe follows if the member rejects a report, as releases up to 0.3.0 do. */
+    private CompletableFuture<Response> send(Member member, Request probe) {
+        CompletableFuture<Response> answer = channels.callWhenConnected(member, probe, PROBE_TIMEOUT);
+        if (probe instanceof Request.ReportingProbe) {
+            answer = answer.thenCompose(response -> response instanceof Response.ProbeResult
+                    ? CompletableFuture.completedFuture(response)
+                    : channels.callWhenConnected(member, new Request.Probe(null), PROBE_TIMEOUT));
+        }
+        return trackProbe(member, answer);
     }
 
     private CompletableFuture<Response> trackProbe(Member member, CompletableFuture<Response> probe) {

@@ -45,6 +45,7 @@ import io.concordcache.raft.member.rpc.ChangeStreams;
 import io.concordcache.raft.member.rpc.MemberService;
 import io.concordcache.raft.member.rpc.PeerHandler;
 import io.concordcache.raft.member.rpc.ReadHandler;
+import io.concordcache.raft.member.rpc.RegionReportHandler;
 import io.concordcache.raft.member.rpc.RequestAuthorizer;
 import io.concordcache.raft.member.rpc.StreamHandler;
 import io.concordcache.raft.membership.LogPosition;
@@ -274,6 +275,13 @@ final class MemberComponents {
         levelReconciler = new FeatureLevelReconciler(settings.featureLevel(), replica::level, admin::raiseLevel);
         gracefulShutdown = new GracefulShutdown(cluster, admin, monitor.prober(), hasDisk);
         RequestAuthorizer authorizer = new RequestAuthorizer(access, memberCheck, replica, consistency);
+        PeerHandler peerHandler = new PeerHandler(
+                cluster.self(),
+                replica,
+                monitor,
+                leases.notifier(),
+                snapshots,
+                () -> Files.isDirectory(groupDirectory()));
         service = new MemberService(
                 traces,
                 monitor.guard(),
@@ -281,14 +289,9 @@ final class MemberComponents {
                 new AppendHandler(settings, replica, writer, leases.notifier(), authorizer, forwarding),
                 new StreamHandler(authorizer, changeStreams, consistency, reads, copy),
                 List.of(
-                        new PeerHandler(
-                                cluster.self(),
-                                replica,
-                                monitor,
-                                leases.notifier(),
-                                snapshots,
-                                () -> Files.isDirectory(groupDirectory())),
+                        peerHandler,
                         (request, caller) -> handleSettingsRequest(request),
+                        new RegionReportHandler(replica, meters, peerHandler),
                         (request, caller) -> request instanceof Request.Activity ? statusReporter.activity() : null,
                         new ReadHandler(replica, consistency, reads, meters, evictor, leases),
                         new CachesProbeHandler(replica, () -> statusReporter.leader() != null)),

@@ -343,7 +343,7 @@ public final class MemberStore implements CacheStore {
                 commitMetrics(),
                 latest().meters.caches(latest().replica.state()),
                 latest().meters.sharding(latest().replica.state()),
-                latest().statusReporter.activity().clients());
+                latest().statusReporter.clientActivity());
     }
 
     @Override

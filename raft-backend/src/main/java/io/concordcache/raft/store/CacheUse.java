@@ -8,10 +8,21 @@ package io.concordcache.raft.store;
  * @param nearHits reads that reused an already decoded value
  * @param copyHits reads that a client served from its near cache, without a request
  * @param refusedLoads loaded values that were not stored because their key was concurrently written, removed or cleared
+ * @param region the counts of a Hibernate region; all zero for other caches
  */
-public record CacheUse(long hits, long misses, long nearHits, long copyHits, long refusedLoads) {
+public record CacheUse(long hits, long misses, long nearHits, long copyHits, long refusedLoads, RegionUse region) {
     /** All counts zero. */
     public static final CacheUse NONE = new CacheUse(0, 0, 0, 0);
+
+    /** Creates the statistics of a cache that is no Hibernate region. */
+    public CacheUse(long hits, long misses, long nearHits, long copyHits, long refusedLoads) {
+        this(hits, misses, nearHits, copyHits, refusedLoads, RegionUse.NONE);
+    }
+
+    /** Creates the statistics of a Hibernate region. */
+    public CacheUse(RegionUse region) {
+        this(region.localHits() + region.remoteHits(), region.misses(), 0, 0, 0, region);
+    }
 
     /** Creates statistics without refused loads. */
     public CacheUse(long hits, long misses, long nearHits, long copyHits) {
@@ -24,6 +35,7 @@ public record CacheUse(long hits, long misses, long nearHits, long copyHits, lon
                 misses + other.misses,
                 nearHits + other.nearHits,
                 copyHits + other.copyHits,
-                refusedLoads + other.refusedLoads);
+                refusedLoads + other.refusedLoads,
+                region.plus(other.region));
     }
 }

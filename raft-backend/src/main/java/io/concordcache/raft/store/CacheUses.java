@@ -1,5 +1,6 @@
 package io.concordcache.raft.store;
 
+import io.concordcache.raft.core.CacheDefinition;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,16 +27,25 @@ public final class CacheUses {
 
     private final List<Registration> registrations = new CopyOnWriteArrayList<>();
 
+    /** The final counts of closed Hibernate regions, so that their totals never decrease. Guarded by this. */
+    private final Map<String, CacheUse> closedRegions = new TreeMap<>();
+
     /** Registers a source of statistics; {@code counts} is called from any thread and must not block. */
     public CacheStore.Subscription add(String cache, Supplier<CacheUse> counts) {
         Registration registration = new Registration(cache, counts);
         registrations.add(registration);
-        return () -> registrations.remove(registration);
+        return () -> remove(registration);
+    }
+
+    private synchronized void remove(Registration registration) {
+        if (registrations.remove(registration) && CacheDefinition.isRegion(registration.cache)) {
+            closedRegions.merge(registration.cache, registration.counts.get(), CacheUse::plus);
+        }
     }
 
     /** Returns the summed statistics per cache. */
-    public Map<String, CacheUse> now() {
-        Map<String, CacheUse> sums = new TreeMap<>();
+    public synchronized Map<String, CacheUse> now() {
+        Map<String, CacheUse> sums = new TreeMap<>(closedRegions);
         registrations.forEach(
                 registration -> sums.merge(registration.cache, registration.counts.get(), CacheUse::plus));
         return sums;

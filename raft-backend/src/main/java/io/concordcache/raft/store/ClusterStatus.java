@@ -4,6 +4,7 @@ import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.store.StoreMetrics.ClientActivity;
 import io.concordcache.raft.store.StoreMetrics.LeasedClients;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +110,7 @@ public record ClusterStatus(
      * @param activity its clients' activity; null if it did not respond, or if it or the responding member runs release
      *     0.3.0 or older
      * @param warning why it performs poorly, and the remedy; null if no reason is known. It may still be healthy
+     * @param regions the use of each Hibernate region by its own process and its clients, by cache name; empty if unknown
      */
     public record MemberStatus(
             Member member,
@@ -123,7 +125,12 @@ public record ClusterStatus(
             @Nullable LeasedClients clients,
             @Nullable MemoryUse memory,
             @Nullable ClientActivity activity,
-            @Nullable String warning) {
+            @Nullable String warning,
+            Map<String, RegionUse> regions) {
+
+        public MemberStatus {
+            regions = Map.copyOf(regions);
+        }
 
         /** Creates a status with unknown client activity. */
         public MemberStatus(
@@ -151,7 +158,8 @@ public record ClusterStatus(
                     clients,
                     memory,
                     null,
-                    null);
+                    null,
+                    Map.of());
         }
 
         /** Creates a status with unknown memory use. */
@@ -198,7 +206,8 @@ public record ClusterStatus(
                     known,
                     memory,
                     activity,
-                    warning);
+                    warning,
+                    regions);
         }
 
         /** Returns a copy with the given memory use; null means unknown. */
@@ -216,11 +225,13 @@ public record ClusterStatus(
                     clients,
                     known,
                     activity,
-                    warning);
+                    warning,
+                    regions);
         }
 
-        /** Returns a copy with the given client activity and warning. */
-        public MemberStatus withActivity(@Nullable ClientActivity known, @Nullable String reason) {
+        /** Returns a copy with the given client activity, warning and use of regions. */
+        public MemberStatus withActivity(
+                @Nullable ClientActivity known, @Nullable String reason, Map<String, RegionUse> used) {
             return new MemberStatus(
                     member,
                     role,
@@ -234,7 +245,8 @@ public record ClusterStatus(
                     clients,
                     memory,
                     known,
-                    reason);
+                    reason,
+                    used);
         }
 
         /** Returns the status of a learner that did not respond. */

@@ -1,5 +1,6 @@
 package io.concordcache.raft.store;
 
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.store.ClusterStatus.Role;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -166,8 +167,19 @@ public record StoreMetrics(
      *
      * @param stored the metrics of this member's replica; null for a client
      * @param use the access statistics in this JVM
+     * @param clientUse of a Hibernate region on a member: the total that its clients have reported
      */
-    public record CacheMetrics(String name, @Nullable Stored stored, CacheUse use) {}
+    public record CacheMetrics(String name, @Nullable Stored stored, CacheUse use, RegionUse clientUse) {
+        /** Creates metrics without reports from clients. */
+        public CacheMetrics(String name, @Nullable Stored stored, CacheUse use) {
+            this(name, stored, use, RegionUse.NONE);
+        }
+
+        /** Returns whether the cache holds a Hibernate region. */
+        public boolean isRegion() {
+            return CacheDefinition.isRegion(name);
+        }
+    }
 
     /**
      * The metrics of a cache's replica. Changes applied from the log are counted since the member started, and advance

@@ -7,19 +7,21 @@ import static io.concordcache.raft.wire.FieldCodec.writeOptional;
 
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
+import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.StoreMetrics.ClientActivity;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes client activity, as a member's response and as a prefix of the cluster status. */
+/** Encodes client activity and the use of regions, as a member's response and as a prefix of the cluster status. */
 final class ActivityCodec {
 
     private record Prefix(
-            @Nullable ClientActivity activity, @Nullable String warning) {}
+            @Nullable ClientActivity activity, @Nullable String warning, Map<String, RegionUse> regions) {}
 
     private ActivityCodec() {}
 
@@ -29,6 +31,7 @@ final class ActivityCodec {
             to.writeString(follower.getKey());
             to.writeVarLong(follower.getValue());
         });
+        writeRegions(out, activity.regions());
     }
 
     static Response.Activity read(ByteReader in) {
@@ -37,7 +40,7 @@ final class ActivityCodec {
         for (int left = in.readCount(); left > 0; left--) {
             slow.put(in.readString(), in.readVarLong());
         }
-        return new Response.Activity(clients, slow);
+        return new Response.Activity(clients, slow, readRegions(in));
     }
 
     static boolean isInStatus(ClusterStatus status) {
@@ -48,6 +51,7 @@ final class ActivityCodec {
         writeList(out, status.members(), (to, member) -> {
             writeOptional(to, member.activity(), ActivityCodec::writeClients);
             writeOptional(to, member.warning(), ByteWriter::writeString);
+            writeRegions(to, member.regions());
         });
     }
 
@@ -56,7 +60,9 @@ final class ActivityCodec {
         List<Prefix> prefixes = readList(
                 in,
                 from -> new Prefix(
-                        readOptional(from, ActivityCodec::readClients), readOptional(from, ByteReader::readString)));
+                        readOptional(from, ActivityCodec::readClients),
+                        readOptional(from, ByteReader::readString),
+                        readRegions(from)));
         ClusterStatus status = rest.get().status();
         if (prefixes.size() != status.members().size()) {
             throw new CorruptDataException(
@@ -64,9 +70,33 @@ final class ActivityCodec {
         }
         List<MemberStatus> members = new ArrayList<>();
         for (int i = 0; i < prefixes.size(); i++) {
-            members.add(status.members().get(i).withActivity(prefixes.get(i).activity, prefixes.get(i).warning));
+            Prefix prefix = prefixes.get(i);
+            members.add(status.members().get(i).withActivity(prefix.activity, prefix.warning, prefix.regions));
         }
         return new Response.Status(status.withMembers(members));
+    }
+
+    static void writeRegions(ByteWriter out, Map<String, RegionUse> regions) {
+        out.writeVarLong(regions.size());
+        new TreeMap<>(regions).forEach((cache, use) -> {
+            out.writeString(cache);
+            out.writeVarLong(use.localHits());
+            out.writeVarLong(use.remoteHits());
+            out.writeVarLong(use.misses());
+            out.writeVarLong(use.waits());
+            out.writeVarLong(use.waitedNanos());
+        });
+    }
+
+    static Map<String, RegionUse> readRegions(ByteReader in) {
+        Map<String, RegionUse> regions = new HashMap<>();
+        for (int left = in.readCount(); left > 0; left--) {
+            regions.put(
+                    in.readString(),
+                    new RegionUse(
+                            in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readVarLong()));
+        }
+        return regions;
     }
 
     private static void writeClients(ByteWriter out, ClientActivity clients) {

@@ -7,6 +7,7 @@ import io.concordcache.raft.core.Needs;
 import io.concordcache.raft.core.Role;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RegionUse;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -402,6 +403,23 @@ public sealed interface Request {
         @Override
         public void needs(Needs needs) {
             needs.anyRole();
+        }
+    }
+
+    /**
+     * A client's {@link Probe} that also reports the use of its Hibernate regions.
+     *
+     * @param regions the counts since its last report, by cache name
+     */
+    record ReportingProbe(Map<String, RegionUse> regions) implements Request {
+        public ReportingProbe {
+            regions = Map.copyOf(regions);
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+            regions.keySet().forEach(cache -> needs.role(Role.READ, cache));
         }
     }
 

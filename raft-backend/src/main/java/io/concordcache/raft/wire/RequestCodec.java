@@ -71,7 +71,8 @@ public final class RequestCodec {
         ACTIVITY,
         STATUS_WITH_ACTIVITY,
         PROGRESS,
-        CACHES_PROBE
+        CACHES_PROBE,
+        REPORTING_PROBE
     }
 
     private RequestCodec() {}
@@ -162,6 +163,9 @@ public final class RequestCodec {
         } else if (request instanceof Request.Subscribe subscribe) {
             EnumCodec.write(out, RequestTag.SUBSCRIBE);
             out.writeLong(subscribe.cacheId());
+        } else if (request instanceof Request.ReportingProbe probe) {
+            EnumCodec.write(out, RequestTag.REPORTING_PROBE);
+            ActivityCodec.writeRegions(out, probe.regions());
         } else if (request instanceof Request.Activity) {
             EnumCodec.write(out, RequestTag.ACTIVITY);
         } else if (request instanceof Request.Status status && status.wantsActivity()) {
@@ -302,6 +306,7 @@ public final class RequestCodec {
             case STATUS -> new Request.Status();
             case STATUS_WITH_CLIENTS -> new Request.Status(true);
             case STATUS_WITH_ACTIVITY -> new Request.Status(true, true);
+            case REPORTING_PROBE -> new Request.ReportingProbe(ActivityCodec.readRegions(in));
             case ACTIVITY -> new Request.Activity();
             case ADD_MEMBER -> new Request.AddMember(readMember(in));
             case REMOVE_MEMBER -> new Request.RemoveMember(in.readString());

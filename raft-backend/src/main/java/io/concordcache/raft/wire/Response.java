@@ -15,6 +15,7 @@ import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryUse;
+import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.StoreMetrics.ClientActivity;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -329,10 +330,13 @@ public sealed interface Response {
      * The activity of the responding member's clients.
      *
      * @param slowFollowers from the leader: the delay in milliseconds of each follower that gets no read lease, by id
+     * @param regions the use of each Hibernate region by its own process and its clients, by cache name
      */
-    record Activity(ClientActivity clients, Map<String, Long> slowFollowers) implements Response {
+    record Activity(ClientActivity clients, Map<String, Long> slowFollowers, Map<String, RegionUse> regions)
+            implements Response {
         public Activity {
             slowFollowers = Collections.unmodifiableMap(new TreeMap<>(slowFollowers));
+            regions = Map.copyOf(regions);
         }
     }
 

@@ -19,6 +19,7 @@ import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.ShardSamples;
 import java.util.ArrayList;
@@ -153,6 +154,7 @@ class NeedsTest {
         all.put(new Request.Transfer("a"), List.of("cluster"));
         all.put(new Request.Forward(new LogEntry(0, new ClientId(1, 1), 1, 0, List.of(PUT))), List.of("WRITE 7"));
         all.put(new Request.Memory(), List.of("any"));
+        all.put(new Request.ReportingProbe(Map.of("orders", RegionUse.NONE)), List.of("any", "READ orders"));
         all.put(new Request.Activity(), List.of("any"));
         all.put(new Request.ServerDefinition("c"), List.of("any"));
         all.put(new Request.RaiseLevel(2), List.of("cluster"));

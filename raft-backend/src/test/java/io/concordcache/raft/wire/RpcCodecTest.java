@@ -21,6 +21,7 @@ import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreMetrics.ClientActivity;
 import io.concordcache.raft.store.StoreMetrics.LeasedClients;
@@ -79,6 +80,7 @@ class RpcCodecTest {
                 new Request.Status(true),
                 new Request.Status(true, true),
                 new Request.Activity(),
+                new Request.ReportingProbe(Map.of("r", new RegionUse(1, 2, 3, 4, 5))),
                 new Request.AddMember(N),
                 new Request.RemoveMember("m"),
                 new Request.Transfer(""),
@@ -166,9 +168,14 @@ class RpcCodecTest {
                 new Response.SnapshotChunk(2, 7, 1 << 30, KEY, Bytes.EMPTY),
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS))),
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS, WITH_CLIENTS))),
-                new Response.Activity(new ClientActivity(1, 2, 3, 4), Map.of("m", 5L)),
+                new Response.Activity(
+                        new ClientActivity(1, 2, 3, 4), Map.of("m", 5L), Map.of("r", new RegionUse(1, 2, 3, 4, 5))),
                 new Response.Status(new ClusterStatus(
-                        "x", null, 2, List.of(STATUS.withActivity(new ClientActivity(1, 2, 3, 4), "slow")))),
+                        "x",
+                        null,
+                        2,
+                        List.of(STATUS.withActivity(
+                                new ClientActivity(1, 2, 3, 4), "slow", Map.of("r", new RegionUse(1, 2, 3, 4, 5)))))),
                 new Response.BackupChunk(Bytes.wrap(new byte[] {1, 2})),
                 new Response.Shard(ShardSamples.STATE, 16),
                 new Response.Exported(null),

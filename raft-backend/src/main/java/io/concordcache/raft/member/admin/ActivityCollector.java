@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the members' client activity, and the leader's slow followers, for one status. */
+/** Collects the members' client activity and use of regions, and the leader's slow followers, for one status. */
 final class ActivityCollector {
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
@@ -54,7 +54,8 @@ final class ActivityCollector {
                 millis == null
                         ? null
                         : "slow: acknowledges writes " + millis
-                                + " ms after the quorum, so it gets no read lease; check its disk, network and CPU");
+                                + " ms after the quorum, so it gets no read lease; check its disk, network and CPU",
+                response == null ? Map.of() : response.regions());
     }
 
     private Response.@Nullable Activity responseOf(@Nullable String id) {

@@ -129,17 +129,20 @@ public final class MemberStatusReporter {
                 leasedClients());
     }
 
-    /** Returns the activity of this member's clients and, on the leader, the slow followers. */
+    /** Returns the activity of this member's clients and regions and, on the leader, the slow followers. */
     public Response.Activity activity() {
+        RatisStateMachine machine = replica.stateMachine();
+        return new Response.Activity(
+                clientActivity(),
+                machine.followers().slowFollowers(),
+                MemberMeters.regions(meters.caches(machine.state())));
+    }
+
+    public ClientActivity clientActivity() {
         RatisMember now = replica.memberOrNull();
         ClientLeaseManager.Usage usage = clients.usage();
-        return new Response.Activity(
-                new ClientActivity(
-                        now == null ? 0 : now.connectedClients(),
-                        usage.localHits(),
-                        usage.remoteReads(),
-                        usage.lapsedLeases()),
-                replica.stateMachine().followers().slowFollowers());
+        return new ClientActivity(
+                now == null ? 0 : now.connectedClients(), usage.localHits(), usage.remoteReads(), usage.lapsedLeases());
     }
 
     private StoreMetrics.LeasedClients leasedClients() {

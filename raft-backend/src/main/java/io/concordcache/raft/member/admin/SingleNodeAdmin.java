@@ -1,6 +1,7 @@
 package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.member.replica.MemberMeters;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
@@ -51,7 +52,8 @@ public final class SingleNodeAdmin implements ClusterAdmin {
                 member.clients(),
                 store.memory().use(),
                 metrics.clientActivity(),
-                null);
+                null,
+                MemberMeters.regions(metrics.caches()));
         return new ClusterStatus(member.cluster(), member.leader(), member.term(), List.of(own), null, levels.level());
     }
 

@@ -1,5 +1,6 @@
 package io.concordcache.raft.member.replica;
 
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
@@ -9,6 +10,7 @@ import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.CacheUses;
+import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.StoreMetrics.CacheMetrics;
 import io.concordcache.raft.store.StoreMetrics.Stored;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,7 @@ public final class MemberMeters {
         private final AtomicLong removals = new AtomicLong();
         private final AtomicLong evictions = new AtomicLong();
         private final AtomicLong expirations = new AtomicLong();
+        private final AtomicReference<RegionUse> clientUse = new AtomicReference<>(RegionUse.NONE);
 
         /** Safe only with a single writer, the apply thread. */
         private static void increment(AtomicLong more) {
@@ -110,6 +114,27 @@ public final class MemberMeters {
         counts.misses.add(found.size() - hits);
     }
 
+    /** Adds a client's report. Ignores regions that do not exist. */
+    public void reported(Map<String, RegionUse> regions, CacheState state) {
+        regions.forEach((name, use) -> {
+            CacheInfo cache = state.cache(name);
+            if (cache != null && CacheDefinition.isRegion(name)) {
+                of(cache.id()).clientUse.accumulateAndGet(use, RegionUse::plus);
+            }
+        });
+    }
+
+    /** Returns the use of each Hibernate region by this process and its clients. */
+    public static Map<String, RegionUse> regions(List<CacheMetrics> caches) {
+        Map<String, RegionUse> regions = new HashMap<>();
+        for (CacheMetrics cache : caches) {
+            if (cache.isRegion()) {
+                regions.put(cache.name(), cache.use().region().plus(cache.clientUse()));
+            }
+        }
+        return regions;
+    }
+
     public void leaderChanged() {
         elections.incrementAndGet();
         leaderSince = System.nanoTime();
@@ -169,8 +194,9 @@ public final class MemberMeters {
         List<CacheMetrics> all = new ArrayList<>();
         for (CacheInfo info : state.storedCaches()) {
             String name = info.definition().name();
-            Stored stored = of(info.id()).toMetrics(state.size(info.id()), state.bytes(info.id()));
-            all.add(new CacheMetrics(name, stored, used.getOrDefault(name, CacheUse.NONE)));
+            Counts counts = of(info.id());
+            Stored stored = counts.toMetrics(state.size(info.id()), state.bytes(info.id()));
+            all.add(new CacheMetrics(name, stored, used.getOrDefault(name, CacheUse.NONE), counts.clientUse.get()));
         }
         return all;
     }

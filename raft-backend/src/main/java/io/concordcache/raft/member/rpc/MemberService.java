@@ -17,6 +17,7 @@ import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -155,7 +156,7 @@ public final class MemberService implements RpcService.Handler {
             ClusterStatus status = admin.status();
             if (!asked.wantsActivity()) {
                 status = status.withMembers(status.members().stream()
-                        .map(member -> member.withActivity(null, null))
+                        .map(member -> member.withActivity(null, null, Map.of()))
                         .toList());
             }
             return new Response.Status(asked.wantsClients() ? status : status.withoutClients());

@@ -199,7 +199,7 @@ final class MemberConnection {
     /** A read may time out behind a slow log entry, whose own probes decide whether the link is dead. */
     private boolean isBehindLogEntry(Call call, Link via) {
         return !call.isExtensible
-                && !(call.request instanceof Request.Probe)
+                && !(call.request instanceof Request.Probe || call.request instanceof Request.ReportingProbe)
                 && calls.values().stream().anyMatch(other -> other.isExtensible && other.via.get() == via);
     }
 

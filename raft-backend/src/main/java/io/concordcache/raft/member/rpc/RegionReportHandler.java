@@ -1,0 +1,30 @@
+package io.concordcache.raft.member.rpc;
+
+import io.concordcache.raft.member.replica.MemberMeters;
+import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.ratis.link.Caller;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import org.jspecify.annotations.Nullable;
+
+/** Counts the report in a {@link Request.ReportingProbe}, and answers the probe. */
+public final class RegionReportHandler implements MemberService.RequestHandler {
+    private final Replica replica;
+    private final MemberMeters meters;
+    private final PeerHandler probes;
+
+    public RegionReportHandler(Replica replica, MemberMeters meters, PeerHandler probes) {
+        this.replica = replica;
+        this.meters = meters;
+        this.probes = probes;
+    }
+
+    @Override
+    public @Nullable Response handle(Request request, Caller caller) {
+        if (!(request instanceof Request.ReportingProbe probe)) {
+            return null;
+        }
+        meters.reported(probe.regions(), replica.state());
+        return probes.handle(new Request.Probe(null), caller);
+    }
+}
