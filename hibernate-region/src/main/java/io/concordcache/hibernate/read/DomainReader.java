@@ -71,8 +71,7 @@ public final class DomainReader {
         if (reads.wasLastReadAMiss() && key.entity() != null && isCalledFrom(TRANSIENCE_CHECKS)) {
             return null;
         }
-        RegionReads.Prefetch earlier = reads.prefetchOf(key.bytes());
-        if (!isNaturalId(key) && (earlier == null || earlier == RegionReads.Prefetch.ARRIVED)) {
+        if (!isNaturalId(key) && reads.isWorthPrefetching(key.bytes())) {
             prefetchPending(role, session, key);
         }
         if (region.reader().isLocal(key.bytes())) {

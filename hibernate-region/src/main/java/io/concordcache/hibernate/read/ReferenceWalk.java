@@ -36,9 +36,6 @@ import org.jspecify.annotations.Nullable;
 final class ReferenceWalk {
     private static final int KEYS_PER_REQUEST = 1_024;
 
-    /** How many entries that the near cache does not take are worth a round trip each, instead of one statement for all. */
-    private static final int MAX_READ_ALONE = 2;
-
     private record Target(Reference reference, CachedRole role, Bytes key) {}
 
     private record Visit(Bytes key, FetchTree fetches) {}
@@ -51,30 +48,36 @@ final class ReferenceWalk {
     private final Set<Object> visited = new HashSet<>();
     private final Deque<Target> queue = new ArrayDeque<>();
     private final List<Target> remote = new ArrayList<>();
-    private int readAloneAllowance;
+
+    /** What becomes of an entry that the near cache does not take. Its round trip counts as a statement. */
+    private final RegionReads.Prefetch ifNotKept;
+
     private int statements;
 
     private ReferenceWalk(
-            SharedSessionContractImplementor session, KeyCodec keys, int maxStatements, int readAloneAllowance) {
+            SharedSessionContractImplementor session,
+            KeyCodec keys,
+            int maxStatements,
+            RegionReads.Prefetch ifNotKept) {
         this.session = session;
         this.keys = keys;
         this.maxStatements = maxStatements;
-        this.readAloneAllowance = readAloneAllowance;
+        this.ifNotKept = ifNotKept;
     }
 
     /** Returns a walk that prefetches no more once a hit would cost more than the one statement of a miss. */
     static ReferenceWalk ofHit(SharedSessionContractImplementor session, KeyCodec keys) {
-        return new ReferenceWalk(session, keys, 1, MAX_READ_ALONE);
+        return new ReferenceWalk(session, keys, 1, RegionReads.Prefetch.READ_ALONE);
     }
 
     /** Returns a walk for roots that Hibernate would load with one statement. */
     static ReferenceWalk ofBatch(SharedSessionContractImplementor session, KeyCodec keys) {
-        return new ReferenceWalk(session, keys, Integer.MAX_VALUE, MAX_READ_ALONE);
+        return new ReferenceWalk(session, keys, Integer.MAX_VALUE, RegionReads.Prefetch.SKIP);
     }
 
     /** Returns a walk for roots that Hibernate would load with one statement each. */
     static ReferenceWalk ofSingleLoads(SharedSessionContractImplementor session, KeyCodec keys) {
-        return new ReferenceWalk(session, keys, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        return new ReferenceWalk(session, keys, Integer.MAX_VALUE, RegionReads.Prefetch.READ_ALONE);
     }
 
     /** Starts at a value that has been read. */
@@ -165,13 +168,10 @@ final class ReferenceWalk {
         if (expand(target)) {
             return;
         }
-        RegionReads.Prefetch earlier = reads(target).prefetchOf(target.key);
-        if (earlier == RegionReads.Prefetch.SKIP || region.reader().isLocal(target.key)) {
-            countAbsent(target);
-        } else if (earlier != RegionReads.Prefetch.READ_ALONE) {
+        if (reads(target).isWorthPrefetching(target.key) && !region.reader().isLocal(target.key)) {
             remote.add(target);
-        } else if (readAloneAllowance-- <= 0) {
-            statements++;
+        } else {
+            countAbsent(target);
         }
     }
 
@@ -231,10 +231,8 @@ final class ReferenceWalk {
             boolean mayExist = request == null || (entries != null && entries.get(i) != null);
             if (mayExist && expand(target)) {
                 reads(target).record(target.key, RegionReads.Prefetch.ARRIVED);
-            } else if (mayExist && !target.role.region().reader().isLocal(target.key) && readAloneAllowance-- > 0) {
-                reads(target).record(target.key, RegionReads.Prefetch.READ_ALONE);
             } else {
-                reads(target).record(target.key, RegionReads.Prefetch.SKIP);
+                reads(target).record(target.key, mayExist ? ifNotKept : RegionReads.Prefetch.SKIP);
                 countAbsent(target);
             }
         }

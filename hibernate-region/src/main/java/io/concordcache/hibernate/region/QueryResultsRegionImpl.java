@@ -43,12 +43,17 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         }
         Bytes name = key(key, session);
         boolean isLocal = prepareRead(name);
+        SessionReads.Query query = TransactionSync.of(session).reads().query();
+        if (!isLocal
+                && session.getFactory().getCache().getTimestampsCache().getRegion()
+                        instanceof TimestampsRegionImpl timestamps) {
+            timestamps.prefetch(query);
+        }
         Object result = value(name, tag.get(), isLocal);
         if (result == null || !isWorthServing.test(session, result)) {
             counters().miss();
             return null;
         }
-        SessionReads.Query query = TransactionSync.of(session).reads().query();
         if (query == null) {
             countHit(isLocal);
         } else {

@@ -62,14 +62,25 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
     /** Reads a space together with the others of its query. */
     private @Nullable Entry readRemote(Bytes space, SessionReads.@Nullable Query query) {
         long began = System.nanoTime();
-        Set<String> tables = query == null ? null : query.statement().getAffectedTableNames();
         Set<Bytes> spaces = new LinkedHashSet<>(List.of(space));
-        if (tables != null) {
-            tables.forEach(table -> spaces.add(KeyCodec.ofQuerySpace(table)));
-        }
+        spaces.addAll(spacesOf(query));
         Entry entry = reader().firstOf(List.copyOf(spaces));
         recordWaitSince(began);
         return entry;
+    }
+
+    /** Starts reading the spaces of a query, without waiting. */
+    void prefetch(SessionReads.@Nullable Query query) {
+        if (isUsable()) {
+            var unused = reader().prefetch(spacesOf(query));
+        }
+    }
+
+    private static List<Bytes> spacesOf(SessionReads.@Nullable Query query) {
+        Set<String> tables = query == null ? null : query.statement().getAffectedTableNames();
+        return tables == null
+                ? List.of()
+                : tables.stream().map(KeyCodec::ofQuerySpace).toList();
     }
 
     /**

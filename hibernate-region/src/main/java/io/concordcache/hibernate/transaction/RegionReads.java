@@ -3,7 +3,6 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.raft.core.Bytes;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** What one transaction has learned from its remote reads of one region. Confined to the session's thread. */
 public final class RegionReads {
@@ -30,8 +29,9 @@ public final class RegionReads {
 
     RegionReads() {}
 
-    public @Nullable Prefetch prefetchOf(Bytes key) {
-        return prefetched.get(key);
+    /** Returns false if a prefetch has failed to bring the entry. */
+    public boolean isWorthPrefetching(Bytes key) {
+        return prefetched.getOrDefault(key, Prefetch.ARRIVED) == Prefetch.ARRIVED;
     }
 
     public void record(Bytes key, Prefetch result) {
@@ -62,7 +62,7 @@ public final class RegionReads {
 
     /** Returns whether a single read is worth its round trip. */
     public boolean isWorthAsking(Bytes key) {
-        return prefetchOf(key) != Prefetch.SKIP && (misses < MISS_STREAK || misses % MISS_STREAK == 0);
+        return prefetched.get(key) != Prefetch.SKIP && (misses < MISS_STREAK || misses % MISS_STREAK == 0);
     }
 
     /** Returns true once: the transaction then verifies the region's record of sent loads. */

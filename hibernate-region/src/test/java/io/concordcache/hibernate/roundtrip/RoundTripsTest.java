@@ -128,7 +128,7 @@ class RoundTripsTest {
     private static void eventually(ThrowingRunnable scenario) {
         await().pollInSameThread()
                 .pollDelay(Duration.ZERO)
-                .atMost(Duration.ofSeconds(60))
+                .atMost(Duration.ofSeconds(30))
                 .untilAsserted(scenario);
     }
 

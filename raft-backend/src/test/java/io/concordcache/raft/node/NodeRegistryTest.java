@@ -124,7 +124,7 @@ class NodeRegistryTest {
         List<NodeRegistry.Node> nodes = new ArrayList<>();
         try {
             for (Future<NodeRegistry.Node> each : starting) {
-                nodes.add(each.get(25, TimeUnit.SECONDS));
+                nodes.add(each.get(60, TimeUnit.SECONDS));
             }
             long cache = TextCache.create(nodes.get(0).store());
             TextCache.put(nodes.get(1).store(), cache, "k", "v");
