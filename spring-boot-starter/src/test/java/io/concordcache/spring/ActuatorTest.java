@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.metrics.ConcordMetrics;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
+import jakarta.persistence.EntityManagerFactory;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -52,6 +57,38 @@ class ActuatorTest {
                             .count())
                     .isEqualTo(1);
         });
+    }
+
+    @Test
+    void hibernateRegionsHaveMetersWithoutStatistics() {
+        Customers.application()
+                .withConfiguration(
+                        Boot.autoConfigurations("MetricsAutoConfiguration", "SimpleMetricsExportAutoConfiguration"))
+                .withPropertyValues("spring.jpa.properties.hibernate.generate_statistics=false")
+                .run(context -> {
+                    MeterRegistry registry = context.getBean(MeterRegistry.class);
+                    String cache = "hibernate:" + Customers.Customer.class.getName();
+                    List<FunctionCounter> gets = Stream.of("local_hit", "remote_hit", "miss")
+                            .map(result -> registry.get("concord.region.gets")
+                                    .tags("cache", cache, "result", result)
+                                    .functionCounter())
+                            .toList();
+                    Customers.populate(context.getBean(DataSource.class), "Ann");
+                    Customers customers = new Customers(context.getBean(EntityManagerFactory.class));
+
+                    assertThat(customers.name()).isEqualTo("Ann");
+                    assertThat(customers.name()).isEqualTo("Ann");
+                    customers.update(customer -> customer.visits++);
+
+                    context.getBean(ConcordMetrics.class).refresh();
+                    assertThat(gets).extracting(FunctionCounter::count).containsExactly(2.0, 0.0, 1.0);
+                    assertThat(registry.get("concord.region.wait")
+                                    .tags("cache", cache)
+                                    .functionTimer()
+                                    .count())
+                            .as("the commit's lock and unlock")
+                            .isGreaterThanOrEqualTo(2);
+                });
     }
 
     @Test
