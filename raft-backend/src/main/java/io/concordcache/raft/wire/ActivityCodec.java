@@ -91,12 +91,18 @@ final class ActivityCodec {
     static Map<String, RegionUse> readRegions(ByteReader in) {
         Map<String, RegionUse> regions = new HashMap<>();
         for (int left = in.readCount(); left > 0; left--) {
-            regions.put(
-                    in.readString(),
-                    new RegionUse(
-                            in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readVarLong()));
+            regions.put(in.readString(), readUse(in));
         }
         return regions;
+    }
+
+    private static RegionUse readUse(ByteReader in) {
+        try {
+            return new RegionUse(
+                    in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readVarLong());
+        } catch (IllegalArgumentException e) {
+            throw new CorruptDataException("a region has a negative count", e);
+        }
     }
 
     private static void writeClients(ByteWriter out, ClientActivity clients) {
