@@ -11,6 +11,8 @@ import io.concordcache.hibernate.statement.ServiceDecorators;
 import io.concordcache.hibernate.statement.StatementListener;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreHolder;
 import java.lang.ref.WeakReference;
 import java.util.Collections;
 import java.util.Map;
@@ -44,7 +46,7 @@ import org.slf4j.Logger;
  * <p>On every node, a read from the cache returns the state that was committed in the database at some moment during
  * that read, provided that all writes to the database go through Hibernate.
  */
-public final class ConcordRegionFactory implements RegionFactory, ServiceRegistryAwareService {
+public final class ConcordRegionFactory implements RegionFactory, ServiceRegistryAwareService, StoreHolder {
     private static final Logger LOG = Log.of(ConcordRegionFactory.class);
     private static final long serialVersionUID = 1;
 
@@ -135,8 +137,18 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
         return cache;
     }
 
-    /** Returns the store, waiting until it is open. */
-    StoreConnection store() {
+    /**
+     * Returns the store, for metrics and the console. The caller must not close it. Blocks only while the session factory is starting.
+     *
+     * @throws IllegalStateException if no session factory is using this instance
+     */
+    @Override
+    public CacheStore store() {
+        return connection().store();
+    }
+
+    /** Returns the connection to the store, waiting until it is open. */
+    StoreConnection connection() {
         return requireStarted(latest).store();
     }
 
@@ -168,7 +180,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
     /** Returns the replicated clock as last seen by this node, without a network call. */
     @Override
     public long nextTimestamp() {
-        return store().now();
+        return connection().now();
     }
 
     /** Returns the soft lock timeout in milliseconds. */

@@ -114,7 +114,6 @@ class RegionConfigurationTest {
         store = ((ConcordRegionFactory) factory.unwrap(SessionFactoryImplementor.class)
                         .getCache()
                         .getRegionFactory())
-                .store()
                 .store();
         factory.inTransaction(session -> session.persist(new Item(1, "a")));
 

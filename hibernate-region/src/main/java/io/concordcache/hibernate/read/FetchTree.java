@@ -5,6 +5,8 @@ import java.util.Map;
 import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.sql.results.graph.Fetch;
 import org.hibernate.sql.results.graph.FetchParent;
+import org.hibernate.sql.results.graph.entity.EntityFetch;
+import org.hibernate.sql.results.graph.entity.internal.EntityFetchJoinedImpl;
 
 /** The associations that a query joins below one entity, embeddable or collection. Compared by identity. */
 final class FetchTree {
@@ -17,11 +19,16 @@ final class FetchTree {
     static FetchTree of(FetchParent parent) {
         FetchTree tree = new FetchTree();
         for (Fetch fetch : parent.getFetches()) {
-            if (fetch instanceof FetchParent child && fetch.hasTableGroup()) {
+            if (fetch instanceof FetchParent child && isJoined(fetch)) {
                 tree.joined.put(fetch.getFetchedMapping().getPartName(), of(child));
             }
         }
         return tree.isEmpty() ? EMPTY : tree;
+    }
+
+    /** A circular fetch of an entity claims a table group, although it has no join. */
+    static boolean isJoined(Fetch fetch) {
+        return fetch instanceof EntityFetch ? fetch instanceof EntityFetchJoinedImpl : fetch.hasTableGroup();
     }
 
     boolean isEmpty() {

@@ -113,7 +113,7 @@ public final class ShallowResultCheck {
                 return;
             }
             for (Fetch fetch : node.getFetches()) {
-                if (fetch instanceof FetchParent child && fetch.hasTableGroup()) {
+                if (fetch instanceof FetchParent child && FetchTree.isJoined(fetch)) {
                     addReferences(child, id);
                 }
             }

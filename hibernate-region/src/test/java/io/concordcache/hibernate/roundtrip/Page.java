@@ -50,19 +50,19 @@ enum Page {
     BATCH_OF_PROXIES(1, 1, (session, size) -> initialize(query(session, Book.class, size), book -> book.author)),
     BATCH_OF_COLLECTIONS(1, 1, (session, size) -> initialize(query(session, Book.class, size), book -> book.tags)),
     SUBSELECT(1, 1, (session, size) -> initialize(query(session, Book.class, size), book -> book.languages)),
-    SHALLOW_QUERY(3, 0, (session, size) -> cachedQuery(session, "from Book where id", size)),
+    SHALLOW_QUERY(2, 0, (session, size) -> cachedQuery(session, "from Book where id", size)),
     SHALLOW_QUERY_WITH_JOIN_FETCH(
-            5,
+            4,
             0,
             (session, size) ->
                     cachedQuery(session, "from Book b join fetch b.author join fetch b.languages where b.id", size)),
     SHALLOW_QUERY_WITH_COMPOSITE_IDS(
-            5,
+            4,
             0,
             (session, size) ->
                     cachedQuery(session, "from Loan l join fetch l.book join fetch l.author where l.id.serial", size)),
     FULL_QUERY_WITH_SHALLOW_ASSOCIATION(
-            3, 0, (session, size) -> cachedQuery(session, "from Note n join fetch n.book where n.id", size)),
+            2, 0, (session, size) -> cachedQuery(session, "from Note n join fetch n.book where n.id", size)),
     FETCH_PROFILE(0, 1, (session, size) -> {
         session.enableFetchProfile("books");
         Shelf shelf = shelf(session, size);

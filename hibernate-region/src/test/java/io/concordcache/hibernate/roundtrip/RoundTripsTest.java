@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.RegionCounters;
 import io.concordcache.hibernate.roundtrip.Library.Author;
 import io.concordcache.hibernate.roundtrip.Library.Book;
 import io.concordcache.hibernate.roundtrip.Library.Card;
@@ -12,6 +13,7 @@ import io.concordcache.hibernate.roundtrip.Library.Note;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.store.StoreHolder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,6 +24,7 @@ import org.awaitility.core.ThrowingRunnable;
 import org.hibernate.Hibernate;
 import org.hibernate.SessionFactory;
 import org.hibernate.cache.spi.CacheImplementor;
+import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -280,5 +283,23 @@ class RoundTripsTest {
             assertThat(Hibernate.unproxy(session.find(Author.class, 150L), Author.class).name)
                     .isEqualTo("changed");
         });
+    }
+
+    @Test
+    void aPrefetchedEntityCountsAsARemoteHitOnce() {
+        BaseRegion region = (BaseRegion)
+                client.unwrap(SessionFactoryImplementor.class).getCache().getRegion(Book.class.getName());
+        RegionCounters counters = region.counters();
+        eventually(() -> {
+            cacheOnTheMember(Page.COLLECTION, 100);
+            List<Long> expected = List.of(counters.localHits() + 200, counters.remoteHits() + 100, counters.misses());
+            for (int i = 0; i < 3; i++) {
+                read(client, Page.COLLECTION, 100);
+            }
+            assertThat(List.of(counters.localHits(), counters.remoteHits(), counters.misses()))
+                    .isEqualTo(expected);
+        });
+        assertThat(((StoreHolder) client.getCache().unwrap(RegionFactory.class)).store())
+                .isSameAs(store);
     }
 }
