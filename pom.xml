@@ -228,6 +228,7 @@
     <gson.version>2.13.2</gson.version>
     <hamcrest.version>3.0</hamcrest.version>
     <hazelcast.version>5.7.0</hazelcast.version>
+    <hazelcast-hibernate.version>5.2.0</hazelcast-hibernate.version>
     <h2.version>2.4.240</h2.version>
     <hibernate.version>7.4.13.Final</hibernate.version>
     <!-- the oldest supported version; classes compiled against the newer one are tested with it -->

@@ -24,6 +24,7 @@
     <module>redisson</module>
     <module>sessions</module>
     <module>objects</module>
+    <module>application</module>
   </modules>
 
   <properties>

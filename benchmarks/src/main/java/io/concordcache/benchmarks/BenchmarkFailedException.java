@@ -1,10 +1,10 @@
 package io.concordcache.benchmarks;
 
 /** Thrown when a system under test fails to start or to execute a command. */
-final class BenchmarkFailedException extends Exception {
+public final class BenchmarkFailedException extends Exception {
     private static final long serialVersionUID = 1;
 
-    BenchmarkFailedException(String message) {
+    public BenchmarkFailedException(String message) {
         super(message);
     }
 }

@@ -3,11 +3,11 @@ package io.concordcache.benchmarks;
 import java.util.Locale;
 
 /** Formats numbers for display. */
-final class FigureFormatter {
+public final class FigureFormatter {
     private FigureFormatter() {}
 
     /** Formats a duration with three significant digits and a unit. */
-    static String time(double nanos) {
+    public static String time(double nanos) {
         if (nanos < 1e3) {
             return digits(nanos) + " ns";
         }

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A member process that executes one command at a time. It exits with the driver, even if the driver crashes. */
-final class NodeProcess implements AutoCloseable {
+public final class NodeProcess implements AutoCloseable {
     private static final String OK = "ok ";
 
     private final String name;
@@ -29,8 +29,21 @@ final class NodeProcess implements AutoCloseable {
     private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
 
     NodeProcess(String name, Launch launch, NodeAssignment seat) throws IOException {
+        this(name, command(launch, seat), seat.directory().resolve("errors.log"));
+    }
+
+    /** Starts any program that prefixes its responses with "ok", and exits at the end of its input. */
+    public NodeProcess(String name, List<String> command, Path errors) throws IOException {
         this.name = name;
-        this.errors = seat.directory().resolve("errors.log");
+        this.errors = errors;
+        process = new ProcessBuilder(command).redirectError(errors.toFile()).start();
+        to = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
+        Thread reader = new Thread(this::read);
+        reader.setDaemon(true);
+        reader.start();
+    }
+
+    private static List<String> command(Launch launch, NodeAssignment seat) {
         List<String> command = new ArrayList<>(launch.host());
         command.addAll(launch.cores().command(seat.number()));
         command.addAll(List.of(
@@ -43,11 +56,7 @@ final class NodeProcess implements AutoCloseable {
         command.addAll(launch.jvmArguments());
         command.addAll(List.of("-cp", launch.classPath(), MemberMain.class.getName(), launch.subject()));
         command.addAll(seat.toArguments());
-        process = new ProcessBuilder(command).redirectError(errors.toFile()).start();
-        to = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
-        Thread reader = new Thread(this::read);
-        reader.setDaemon(true);
-        reader.start();
+        return command;
     }
 
     /**
@@ -113,7 +122,7 @@ final class NodeProcess implements AutoCloseable {
     }
 
     /** Waits for the next response and returns it without the "ok" prefix. */
-    String awaitResponse(Duration timeout) throws BenchmarkFailedException, InterruptedException {
+    public String awaitResponse(Duration timeout) throws BenchmarkFailedException, InterruptedException {
         String line = answers.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
         if (line == null) {
             throw new BenchmarkFailedException(name + " did not answer within " + timeout.toSeconds() + " s");
@@ -125,7 +134,7 @@ final class NodeProcess implements AutoCloseable {
         return line.substring(OK.length());
     }
 
-    String ask(String command, Duration timeout) throws BenchmarkFailedException, InterruptedException {
+    public String ask(String command, Duration timeout) throws BenchmarkFailedException, InterruptedException {
         send(command);
         return awaitResponse(timeout);
     }
@@ -136,6 +145,14 @@ final class NodeProcess implements AutoCloseable {
             return lines.isEmpty() ? "no error output" : lines.get(lines.size() - 1);
         } catch (IOException e) {
             return e.toString();
+        }
+    }
+
+    /** Sends {@code SIGTERM}, and waits for the graceful shutdown. */
+    public void terminate(Duration timeout) throws BenchmarkFailedException, InterruptedException {
+        process.toHandle().destroy(); // Process.destroy would also close the input, at which a member halts
+        if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+            throw new BenchmarkFailedException(name + " did not exit within " + timeout.toSeconds() + " s");
         }
     }
 

@@ -5,14 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.MatchResult;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Generates the tables of {@code docs/performance.md} from the files in {@code benchmarks/figures}. Each table is
+ * Generates the tables of {@code docs/performance.md} and the README from the files in {@code benchmarks/figures}. Each table is
  * enclosed by two comments, the first of which names its file; the surrounding text is handwritten.
  */
 final class Page {
@@ -22,10 +22,13 @@ final class Page {
 
     private Page() {}
 
-    /** Takes the page and the directory of the figure files. */
+    /** Takes the page, the directory of the figure files, and the README. */
     public static void main(String[] arguments) throws IOException {
         Path page = Path.of(arguments[0]);
-        Files.writeString(page, written(Files.readString(page), read(Path.of(arguments[1]))));
+        Map<String, FigureTable> sheets = read(Path.of(arguments[1]));
+        Path readme = Path.of(arguments[2]);
+        Files.writeString(page, written(Files.readString(page), sheets));
+        Files.writeString(readme, excerpted(Files.readString(readme), sheets));
     }
 
     static Map<String, FigureTable> read(Path folder) throws IOException {
@@ -48,17 +51,26 @@ final class Page {
                 throw new IllegalArgumentException("the page has no marker for the figures '" + name + "'");
             }
         }
-        return TABLE.matcher(page)
-                .replaceAll(
-                        found -> Matcher.quoteReplacement(found.group(1) + content(found, sheets) + found.group(3)));
+        return replaced(page, sheets, Page::content);
     }
 
-    private static String content(MatchResult found, Map<String, FigureTable> sheets) {
-        String name = found.group(2);
-        FigureTable sheet = sheets.get(name);
-        if (sheet == null) {
-            throw new IllegalArgumentException("there are no figures '" + name + "'");
-        }
+    /** Like {@link #written}, for a page that shows only some tables, and not how they were measured. */
+    static String excerpted(String page, Map<String, FigureTable> sheets) {
+        return replaced(page, sheets, sheet -> sheet.toMarkdown() + "\n");
+    }
+
+    private static String replaced(
+            String page, Map<String, FigureTable> sheets, Function<FigureTable, String> content) {
+        return TABLE.matcher(page).replaceAll(found -> {
+            FigureTable sheet = sheets.get(found.group(2));
+            if (sheet == null) {
+                throw new IllegalArgumentException("there are no figures '" + found.group(2) + "'");
+            }
+            return Matcher.quoteReplacement(found.group(1) + content.apply(sheet) + found.group(3));
+        });
+    }
+
+    private static String content(FigureTable sheet) {
         String configurations = sheet.configurations().stream()
                 .map(configuration -> "> - " + configuration + "\n")
                 .collect(Collectors.joining());

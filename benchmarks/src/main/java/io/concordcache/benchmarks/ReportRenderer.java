@@ -63,7 +63,7 @@ final class ReportRenderer {
         return resource("page.html").replace("TITLE", TITLE).replace("BODY", body);
     }
 
-    private static String resource(String name) {
+    static String resource(String name) {
         try (InputStream in = Objects.requireNonNull(ReportRenderer.class.getResourceAsStream(name), name)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
@@ -155,10 +155,10 @@ final class ReportRenderer {
 
     private static Line line(SeriesKey series, List<Point> points) {
         WorkloadLocation place = series.place();
+        boolean isDashed = place == WorkloadLocation.FOLLOWER || place == WorkloadLocation.CLIENT;
         return new Line(
-                series.candidate(),
+                series.candidate() + (isDashed ? " dashed" : ""),
                 series.candidate().title() + (place.isOneOfSeveral() ? ", " + place : ""),
-                place == WorkloadLocation.FOLLOWER || place == WorkloadLocation.CLIENT,
                 points);
     }
 

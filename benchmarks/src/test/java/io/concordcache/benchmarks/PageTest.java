@@ -50,6 +50,20 @@ class PageTest {
     }
 
     @Test
+    void theReadmeMatchesTheStoredFigures() throws IOException {
+        String readme = Files.readString(ROOT.resolve("README.md"));
+        assertThat(Page.excerpted(readme, Page.read(ROOT.resolve("benchmarks/figures"))))
+                .as("regenerate the tables with: benchmarks/run --page tables")
+                .isEqualTo(readme);
+    }
+
+    @Test
+    void anExcerptShowsOnlyTheTablesThatItNames() {
+        assertThat(Page.excerpted(between("puts", "old\n"), Map.of("puts", PUTS, "more", PUTS)))
+                .isEqualTo(between("puts", PUTS.toMarkdown() + "\n"));
+    }
+
+    @Test
     void replacesOnlyTheOldTable() {
         assertThat(Page.written(between("puts", "old\n"), Map.of("puts", PUTS))).isEqualTo(between("puts", """
                         |  | puts | median |

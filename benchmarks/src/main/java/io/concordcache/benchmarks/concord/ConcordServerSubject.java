@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 public final class ConcordServerSubject implements Subject {
 
     /** Returns the value of the {@code members} setting. */
-    static String members(NodeAssignment seat) {
+    public static String members(NodeAssignment seat) {
         return IntStream.range(0, seat.members())
                 .mapToObj(i ->
                         id(i) + "=" + NodeAssignment.HOST + ":" + seat.ports().get(i))
                 .collect(Collectors.joining(","));
     }
 
-    static String id(int number) {
+    public static String id(int number) {
         return "m" + (number + 1);
     }
 

@@ -34,7 +34,7 @@ public record NodeAssignment(int number, List<Integer> ports, List<Integer> more
         return List.of(String.valueOf(number), joined(ports), joined(morePorts), directory.toString());
     }
 
-    static NodeAssignment of(List<String> arguments) {
+    public static NodeAssignment of(List<String> arguments) {
         return new NodeAssignment(
                 Integer.parseInt(arguments.get(0)),
                 numbers(arguments.get(1)),

@@ -1,0 +1,185 @@
+package io.concordcache.benchmarks.application;
+
+import io.concordcache.benchmarks.BenchmarkFailedException;
+import io.concordcache.benchmarks.Chart;
+import io.concordcache.benchmarks.FigureTable;
+import io.concordcache.benchmarks.FigureTable.Figure;
+import io.concordcache.benchmarks.JarVersions;
+import io.concordcache.benchmarks.application.shop.Column;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The command line of {@code benchmarks/run --application}, which starts it in a new network namespace. */
+@Command(
+        name = "benchmarks/run --application",
+        description =
+                "Measures a shop on Hibernate and PostgreSQL with each second-level cache and without one, with 0.5 ms"
+                        + " of delay on every link. Takes about 13 minutes, and writes tables (.tsv) and a chart. Needs Linux, root,"
+                        + " Python 3, iproute2, PostgreSQL and, for Redisson, redis-server.",
+        sortOptions = false,
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  benchmarks/run --application --smoke",
+            "  benchmarks/run --application --columns none,client --phases warm,cold",
+            "  benchmarks/run --page application     also updates the documentation"
+        })
+public final class ApplicationBenchmark implements Callable<Integer> {
+    /** In the order in which they run: {@code COLD} empties the caches, and {@code RESTART} discards compiled code. */
+    enum Phase {
+        WARM,
+        SLOW,
+        STALE,
+        TRANSACTIONS,
+        COLD,
+        RESTART
+    }
+
+    @Option(
+            names = "--columns",
+            split = ",",
+            paramLabel = "NAME",
+            description = "any of ${COMPLETION-CANDIDATES} (all); ratios need none")
+    private List<Column> columns = new ArrayList<>();
+
+    @Option(
+            names = "--phases",
+            split = ",",
+            paramLabel = "NAME",
+            description = "any of warm, slow, stale, transactions, cold, restart (all)")
+    private List<Phase> phases = new ArrayList<>();
+
+    @Option(names = "--smoke", description = "send only a few requests; the latencies mean nothing")
+    private boolean smoke;
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "N",
+            description = "turns of 200 requests before the first phase (${DEFAULT-VALUE})")
+    private int warmUp = 4;
+
+    @Option(names = "--c2", description = "use the C2 compiler, which needs a far longer warm-up")
+    private boolean c2;
+
+    @Option(names = "--out", paramLabel = "DIR", description = "output directory (${DEFAULT-VALUE})")
+    private Path out = Path.of("benchmarks/target/results");
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "show this help")
+    @SuppressWarnings("UnusedVariable") // read by picocli
+    private boolean help;
+
+    private final long began = System.nanoTime();
+    private final String command;
+
+    private ApplicationBenchmark(String command) {
+        this.command = command;
+    }
+
+    /** See {@code --help}. */
+    public static void main(String[] args) {
+        String command = ("benchmarks/run --application " + String.join(" ", args)).strip();
+        System.exit(new CommandLine(new ApplicationBenchmark(command))
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(args));
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        Set<Column> chosen = columns.isEmpty() ? EnumSet.allOf(Column.class) : EnumSet.copyOf(columns);
+        List<String> compiler = c2
+                ? List.of()
+                : List.of(
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:ReservedCodeCacheSize=128m",
+                        "-XX:Tier3InvocationThreshold=100");
+        Path logs = out.resolve("application-logs");
+        try (Testbed testbed = new Testbed(compiler, logs)) {
+            Runtime.getRuntime().addShutdownHook(new Thread(testbed::close));
+            String postgreSql = testbed.startDatabase(chosen);
+            Measurements measurements = new Measurements();
+            try {
+                measure(
+                        chosen.stream()
+                                .map(column -> new Deployment(testbed, column))
+                                .toList(),
+                        measurements);
+            } finally {
+                write(new Report(measurements, chosen), postgreSql);
+            }
+        } catch (BenchmarkFailedException | ExecutionException e) {
+            System.err.println("benchmarks/run: " + e.getMessage() + "; the logs are in " + logs);
+            return CommandLine.ExitCode.SOFTWARE;
+        }
+        progress("written to " + out.toAbsolutePath().normalize());
+        return CommandLine.ExitCode.OK;
+    }
+
+    private void measure(List<Deployment> deployments, Measurements measurements) throws Exception {
+        for (Deployment deployment : deployments) {
+            progress("starting " + deployment.column());
+            deployment.start();
+        }
+        Phases runner = new Phases(deployments, smoke ? Phases.Size.SMOKE : Phases.Size.FULL, measurements);
+        progress("warming up");
+        runner.warmUp(warmUp);
+        for (Phase phase : phases.isEmpty() ? EnumSet.allOf(Phase.class) : EnumSet.copyOf(phases)) {
+            progress(phase.name().toLowerCase(Locale.ROOT));
+            switch (phase) {
+                case WARM -> runner.warm();
+                case SLOW -> runner.slow();
+                case STALE -> runner.stale();
+                case TRANSACTIONS -> runner.transactions();
+                case COLD -> runner.cold();
+                case RESTART -> runner.restart();
+            }
+        }
+    }
+
+    private void write(Report report, String postgreSql) throws IOException {
+        for (Map.Entry<String, List<Figure>> figures : report.tables().entrySet()) {
+            FigureTable table =
+                    FigureTable.now(command, configurations(figures.getValue(), postgreSql), figures.getValue());
+            Files.writeString(out.resolve(figures.getKey() + ".tsv"), table.toText());
+            System.out.println(table.toMarkdown());
+        }
+        Chart chart = report.chart();
+        if (chart.hasData()) {
+            Files.writeString(out.resolve("application.svg"), chart.toSvg());
+        }
+    }
+
+    private static List<String> configurations(List<Figure> figures, String postgreSql) {
+        Stream<String> peers = Stream.of(
+                        "Ehcache " + JarVersions.find("ehcache-")
+                                + ": JCache, unbounded heap tier, by reference, not clustered",
+                        "Hazelcast " + JarVersions.find("hazelcast-") + ": `HazelcastLocalCacheRegionFactory` "
+                                + JarVersions.find("hazelcast-hibernate53-")
+                                + ", a member in each instance, `allow-unsafe`, its JVM options",
+                        "Redisson " + JarVersions.find("redisson-")
+                                + ": `RedissonRegionFactory`, one Redis server without persistence, no local cache")
+                .filter(line -> figures.stream().anyMatch(figure -> line.startsWith(figure.column())));
+        return Stream.concat(
+                        Stream.of("Hibernate " + JarVersions.find("hibernate-core-") + ", PostgreSQL " + postgreSql),
+                        peers)
+                .toList();
+    }
+
+    private void progress(String message) {
+        System.err.printf("%4.0f s  %s%n", (double) (System.nanoTime() - began) / 1e9, message);
+    }
+}

@@ -1,0 +1,137 @@
+package io.concordcache.benchmarks.application;
+
+import io.concordcache.benchmarks.BenchmarkFailedException;
+import io.concordcache.benchmarks.NodeProcess;
+import io.concordcache.benchmarks.application.shop.Action;
+import io.concordcache.benchmarks.application.shop.Column;
+import io.concordcache.benchmarks.application.shop.Request;
+import io.concordcache.benchmarks.application.shop.Response;
+import io.concordcache.benchmarks.application.shop.Shop;
+import io.concordcache.benchmarks.application.shop.ShopMain;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The instances and servers of one column, behind a load balancer that checks each page for stale values. Thread-safe. */
+final class Deployment {
+    private static final long BETWEEN_RESTARTS_MILLIS = 2000;
+
+    private final Testbed testbed;
+    private final Column column;
+    private final Map<Integer, NodeProcess> servers = new ConcurrentHashMap<>();
+    private final Map<Integer, NodeProcess> serving = new ConcurrentHashMap<>();
+    private final List<Object> instanceLocks = List.of(new Object(), new Object());
+
+    /** For each replaced value, when its write was acknowledged. */
+    private final Map<String, Long> replacedNanos = new ConcurrentHashMap<>();
+
+    Deployment(Testbed testbed, Column column) {
+        this.testbed = testbed;
+        this.column = column;
+    }
+
+    Column column() {
+        return column;
+    }
+
+    long packets() throws BenchmarkFailedException, InterruptedException {
+        return testbed.packets(column);
+    }
+
+    void start() throws IOException, BenchmarkFailedException, InterruptedException {
+        if (column == Column.REDISSON) {
+            testbed.startRedis(column.ports().get(0));
+        }
+        for (int number : column.servers()) {
+            servers.put(number, testbed.startServer(column, number));
+        }
+        if (column == Column.CLIENT) {
+            awaitReady(servers);
+        }
+        for (int number = 0; number < column.instances(); number++) {
+            serving.put(number, testbed.startInstance(column, number));
+        }
+        awaitReady(serving);
+        if (column == Column.MEMBER) {
+            awaitReady(servers);
+        }
+    }
+
+    private static void awaitReady(Map<Integer, NodeProcess> processes)
+            throws BenchmarkFailedException, InterruptedException {
+        for (NodeProcess process : processes.values()) {
+            process.awaitResponse(Testbed.TIMEOUT);
+        }
+    }
+
+    /** Sends a request to an instance, counted modulo their number, or to the next one if that is down. */
+    Samples.Sample send(int instance, Request request) throws BenchmarkFailedException, InterruptedException {
+        for (int i = 0; i < column.instances(); i++) {
+            int number = (instance + i) % column.instances();
+            synchronized (instanceLocks.get(number)) {
+                NodeProcess process = serving.get(number);
+                if (process != null) {
+                    return send(process, request);
+                }
+            }
+        }
+        return new Samples.Sample(request.action(), Response.FAILED, false);
+    }
+
+    private Samples.Sample send(NodeProcess process, Request request)
+            throws BenchmarkFailedException, InterruptedException {
+        long began = System.nanoTime();
+        Response response = Response.of(process.ask(request.toLine(), Testbed.TIMEOUT));
+        boolean isStale =
+                response.values().stream().anyMatch(value -> replacedNanos.getOrDefault(value, began) - began < 0);
+        if (request.action().writes()) {
+            response.values().forEach(value -> replacedNanos.putIfAbsent(value, System.nanoTime()));
+        }
+        return new Samples.Sample(request.action(), response, isStale);
+    }
+
+    /** Sends one of the commands of {@link ShopMain}. */
+    void command(int instance, String command) throws BenchmarkFailedException, InterruptedException {
+        synchronized (instanceLocks.get(instance)) {
+            Objects.requireNonNull(serving.get(instance)).ask(command, Testbed.TIMEOUT);
+        }
+    }
+
+    /** Evicts on each instance, because not every cache is shared; on the first one last. */
+    void evictAll() throws BenchmarkFailedException, InterruptedException {
+        for (int number = column.instances() - 1; number >= 0; number--) {
+            command(number, ShopMain.EVICT_ALL);
+        }
+    }
+
+    void restartInstances() throws IOException, BenchmarkFailedException, InterruptedException {
+        for (int number = 0; number < column.instances(); number++) {
+            NodeProcess old;
+            synchronized (instanceLocks.get(number)) {
+                old = Objects.requireNonNull(serving.remove(number));
+            }
+            old.ask(ShopMain.SHUT_DOWN, Testbed.TIMEOUT);
+            old.close();
+            NodeProcess started = testbed.startInstance(column, number);
+            started.awaitResponse(Testbed.TIMEOUT);
+            // The readiness check, without which class loading would dominate the latency.
+            for (Action action : Traffic.PAGES) {
+                var unused = send(started, new Request(action, Shop.PRODUCTS - 1));
+            }
+            serving.put(number, started);
+            Thread.sleep(BETWEEN_RESTARTS_MILLIS);
+        }
+    }
+
+    void restartServers() throws IOException, BenchmarkFailedException, InterruptedException {
+        for (int number : column.servers()) {
+            Objects.requireNonNull(servers.get(number)).terminate(Testbed.TIMEOUT);
+            NodeProcess started = testbed.startServer(column, number);
+            servers.put(number, started);
+            started.awaitResponse(Testbed.TIMEOUT);
+            Thread.sleep(BETWEEN_RESTARTS_MILLIS);
+        }
+    }
+}

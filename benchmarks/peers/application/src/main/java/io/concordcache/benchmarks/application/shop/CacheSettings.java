@@ -1,0 +1,112 @@
+package io.concordcache.benchmarks.application.shop;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.JoinConfig;
+import com.hazelcast.core.Hazelcast;
+import io.concordcache.benchmarks.concord.ConcordServerSubject;
+import io.concordcache.benchmarks.member.NodeAssignment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.cache.CacheManager;
+import javax.cache.Caching;
+import javax.cache.configuration.MutableConfiguration;
+import org.hibernate.cache.spi.RegionFactory;
+
+/** Configures the second-level cache of an instance. */
+final class CacheSettings {
+    private static final String FACTORY = "hibernate.cache.region.factory_class";
+
+    private CacheSettings() {}
+
+    static Map<String, Object> of(Column column, NodeAssignment node) throws IOException {
+        return switch (column) {
+            case NONE ->
+                Map.of("hibernate.cache.use_second_level_cache", "false", "hibernate.cache.use_query_cache", "false");
+            case SINGLE -> Map.of(FACTORY, "concord");
+            case MEMBER ->
+                concord("concord:local?members=" + ConcordServerSubject.members(node) + "&member="
+                        + ConcordServerSubject.id(node.number()) + "&durability=disk&directory="
+                        + node.directory().resolve("data"));
+            case CLIENT -> concord("concord://" + String.join(",", addresses(node)));
+            case EHCACHE -> ehcache();
+            case HAZELCAST -> hazelcast(node);
+            case REDISSON -> redisson(node);
+        };
+    }
+
+    private static List<String> addresses(NodeAssignment node) {
+        return node.ports().stream()
+                .map(port -> NodeAssignment.HOST + ":" + port)
+                .toList();
+    }
+
+    private static Map<String, Object> concord(String uri) {
+        return Map.of(FACTORY, "concord", "hibernate.cache.concord.uri", uri);
+    }
+
+    /** A cache that Hibernate creates has JCache's defaults, with which Ehcache would deserialize every hit. */
+    private static Map<String, Object> ehcache() {
+        CacheManager manager = Caching.getCachingProvider("org.ehcache.jsr107.EhcacheCachingProvider")
+                .getCacheManager();
+        Stream.concat(
+                        Stream.of(
+                                        "Category",
+                                        "Brand",
+                                        "Product",
+                                        "Product.variants",
+                                        "Product.reviews",
+                                        "Variant",
+                                        "Review",
+                                        "Bundle",
+                                        "Bundle.parts",
+                                        "Part")
+                                .map(name -> Product.class.getPackageName() + "." + name),
+                        Stream.of(
+                                RegionFactory.DEFAULT_QUERY_RESULTS_REGION_UNQUALIFIED_NAME,
+                                RegionFactory.DEFAULT_UPDATE_TIMESTAMPS_REGION_UNQUALIFIED_NAME))
+                .forEach(region -> manager.createCache(region, new MutableConfiguration<>().setStoreByValue(false)));
+        return Map.of(
+                FACTORY,
+                "jcache",
+                "hibernate.javax.cache.cache_manager",
+                manager,
+                "hibernate.javax.cache.missing_cache_strategy",
+                "fail");
+    }
+
+    private static Map<String, Object> hazelcast(NodeAssignment node) {
+        System.setProperty(
+                "hazelcast.phone.home.enabled", "false"); // the region factory ignores the member's properties
+        Config config = new Config("shop")
+                .setProperty("hazelcast.socket.bind.any", "false")
+                .setProperty("hazelcast.initial.min.cluster.size", "2");
+        config.getSerializationConfig().setAllowUnsafe(true).setUseNativeByteOrder(true);
+        config.getNetworkConfig().setPort(node.port()).setPortAutoIncrement(false);
+        config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface(NodeAssignment.HOST);
+        JoinConfig join = config.getNetworkConfig().getJoin();
+        join.getAutoDetectionConfig().setEnabled(false);
+        join.getTcpIpConfig().setEnabled(true).setMembers(addresses(node).subList(0, 2));
+        return Map.of(
+                FACTORY,
+                "com.hazelcast.hibernate.HazelcastLocalCacheRegionFactory",
+                "hibernate.cache.hazelcast.instance_name",
+                Hazelcast.newHazelcastInstance(config).getName(),
+                "hibernate.cache.hazelcast.shutdown_on_session_factory_close",
+                "true");
+    }
+
+    private static Map<String, Object> redisson(NodeAssignment node) throws IOException {
+        Path file = Files.writeString(
+                node.directory().resolve("redisson.yaml"),
+                "singleServerConfig:\n  address: redis://" + addresses(node).get(0) + "\n");
+        return Map.of(
+                FACTORY,
+                "org.redisson.hibernate.RedissonRegionFactory",
+                "hibernate.cache.redisson.config",
+                file.toString());
+    }
+}

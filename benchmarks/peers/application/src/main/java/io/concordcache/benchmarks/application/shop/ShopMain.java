@@ -1,0 +1,109 @@
+package io.concordcache.benchmarks.application.shop;
+
+import io.concordcache.benchmarks.member.NodeAssignment;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+import org.hibernate.SessionEventListener;
+import org.hibernate.SessionFactory;
+import org.hibernate.cfg.Configuration;
+
+/** The main class of an instance. Executes one {@link Request} or command per input line until end of input. */
+@SuppressWarnings("CatchAndPrintStackTrace") // standard error is this process's log
+public final class ShopMain {
+    public static final String EVICT_ALL = "evict-all";
+    public static final String EVICT_PARTS = "evict-parts";
+    public static final String SHUT_DOWN = "shut-down";
+
+    private ShopMain() {}
+
+    /** Takes the {@link Column} and the {@link NodeAssignment}. */
+    public static void main(String[] args) {
+        PrintStream out = System.out;
+        System.setOut(System.err);
+        try (BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+            SessionFactory factory = open(
+                    Column.valueOf(args[0]), NodeAssignment.of(List.of(args).subList(1, args.length)));
+            out.println("ok up");
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+                String answer = "";
+                switch (line) {
+                    case EVICT_ALL -> factory.getCache().evictAllRegions();
+                    case EVICT_PARTS -> factory.getCache().evictEntityData(Part.class);
+                    case SHUT_DOWN -> factory.close();
+                    default -> answer = serve(factory, Request.of(line)).toLine();
+                }
+                out.println("ok " + answer);
+            }
+        } catch (IOException | RuntimeException | LinkageError e) {
+            e.printStackTrace();
+            out.println("failed " + e);
+        }
+        Runtime.getRuntime().halt(0); // caches leave threads running
+    }
+
+    private static SessionFactory open(Column column, NodeAssignment node) throws IOException {
+        Configuration configuration = new Configuration()
+                .setProperty(
+                        "hibernate.connection.url",
+                        "jdbc:postgresql://" + NodeAssignment.HOST + "/" + column.database() + "?user=shop")
+                .setProperty("hibernate.cache.use_query_cache", "true");
+        configuration.getProperties().putAll(CacheSettings.of(column, node));
+        Stream.of(
+                        Category.class,
+                        Brand.class,
+                        Product.class,
+                        Variant.class,
+                        Review.class,
+                        Customer.class,
+                        Purchase.class,
+                        Bundle.class,
+                        Part.class)
+                .forEach(configuration::addAnnotatedClass);
+        return configuration.buildSessionFactory();
+    }
+
+    private static Response serve(SessionFactory factory, Request request) {
+        StatementCounter counter = new StatementCounter();
+        long waits = waits();
+        long began = System.nanoTime();
+        try {
+            List<String> values = factory.fromTransaction(session -> {
+                session.addEventListeners(counter);
+                return new Shop(session).serve(request);
+            });
+            return new Response(false, System.nanoTime() - began, counter.statements, waits() - waits, values);
+        } catch (RuntimeException e) {
+            e.printStackTrace();
+            return Response.FAILED;
+        }
+    }
+
+    @SuppressWarnings("deprecation") // Java 17 has no Thread.threadId
+    private static long waits() {
+        return ManagementFactory.getThreadMXBean()
+                .getThreadInfo(Thread.currentThread().getId())
+                .getWaitedCount();
+    }
+
+    private static final class StatementCounter implements SessionEventListener {
+        private static final long serialVersionUID = 1;
+
+        private int statements;
+
+        @Override
+        public void jdbcExecuteStatementStart() {
+            statements++;
+        }
+
+        @Override
+        public void jdbcExecuteBatchStart() {
+            statements++;
+        }
+    }
+}
