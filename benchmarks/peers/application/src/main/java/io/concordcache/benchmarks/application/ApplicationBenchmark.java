@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         name = "benchmarks/run --application",
         description =
                 "Measures a shop on Hibernate and PostgreSQL with each second-level cache and without one, with 0.5 ms"
-                        + " of delay on every link. Takes about 13 minutes, and writes tables (.tsv) and a chart. Needs Linux, root,"
+                        + " of delay on every link. Takes about 12 minutes, and writes tables (.tsv) and a chart. Needs Linux, root,"
                         + " Python 3, iproute2, PostgreSQL and, for Redisson, redis-server.",
         sortOptions = false,
         footerHeading = "%nExamples:%n",

@@ -31,7 +31,7 @@ final class Phases {
      * @param repetitions of each single page or transaction
      */
     record Size(int products, int turn, int warmTurns, int coldTurns, int slowRequests, int repetitions) {
-        static final Size FULL = new Size(Shop.PRODUCTS, 200, 10, 2, 20, 9);
+        static final Size FULL = new Size(Shop.PRODUCTS, 200, 5, 2, 20, 9);
         static final Size SMOKE = new Size(10, 20, 2, 1, 2, 1);
     }
 
