@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -196,7 +197,11 @@ public final class MemberMeters {
             String name = info.definition().name();
             Counts counts = of(info.id());
             Stored stored = counts.toMetrics(state.size(info.id()), state.bytes(info.id()));
-            all.add(new CacheMetrics(name, stored, used.getOrDefault(name, CacheUse.NONE), counts.clientUse.get()));
+            all.add(new CacheMetrics(
+                    name,
+                    stored,
+                    used.getOrDefault(name, CacheUse.NONE),
+                    Objects.requireNonNull(counts.clientUse.get())));
         }
         return all;
     }
