@@ -73,8 +73,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     @Override
-    public final boolean isReadable(
-            SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity) {
+    public boolean isReadable(SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity) {
         return storesValues()
                 && region.isUsable()
                 && !isBypassedBy(session, entity)

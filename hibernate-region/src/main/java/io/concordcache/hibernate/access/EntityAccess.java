@@ -7,6 +7,7 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.WrittenStateCheck;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.core.Bytes;
 import java.io.Serializable;
 import java.util.Objects;
 import java.util.function.Function;
@@ -116,10 +117,6 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     @Override
     public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
         EntityPersister wanted = persister(key);
-        if (hasFetchPlan(session.getLoadQueryInfluencers(), wanted)) {
-            region().counters().miss();
-            return null;
-        }
         Object value = super.get(session, key);
         return value == null
                         || !wanted.isInherited()
@@ -129,6 +126,12 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     }
 
     /** On a hit, Hibernate would leave the associations of an entity graph or a fetch profile uninitialized. */
+    @Override
+    public boolean isReadable(SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity) {
+        return super.isReadable(session, key, entity)
+                && !hasFetchPlan(session.getLoadQueryInfluencers(), Objects.requireNonNull(entity));
+    }
+
     private static boolean hasFetchPlan(LoadQueryInfluencers influencers, EntityPersister entity) {
         return entity.isAffectedByEntityGraph(influencers) || entity.isAffectedByEnabledFetchProfiles(influencers);
     }

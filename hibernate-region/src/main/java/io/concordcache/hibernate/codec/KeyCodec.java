@@ -179,9 +179,14 @@ public final class KeyCodec {
 
     /** Converts reference arrays to {@code Object[]}, so that the component type does not affect the key's bytes. */
     private static @Nullable Object normalizeArrays(@Nullable Object part) {
-        return part instanceof Object[] elements
-                ? Arrays.stream(elements).map(KeyCodec::normalizeArrays).toArray()
-                : part;
+        if (!(part instanceof Object[] elements)) {
+            return part;
+        }
+        @Nullable Object[] normalized = new Object[elements.length];
+        for (int i = 0; i < elements.length; i++) {
+            normalized[i] = normalizeArrays(elements[i]);
+        }
+        return normalized;
     }
 
     /** Collects the values of a natural id and ignores its hash code. */

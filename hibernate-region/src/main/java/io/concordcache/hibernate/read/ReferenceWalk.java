@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,17 @@ import org.jspecify.annotations.Nullable;
 final class ReferenceWalk {
     private static final int KEYS_PER_REQUEST = 1_024;
 
-    private record Target(Reference reference, CachedRole role, Bytes key) {}
+    private record Target(
+            Reference reference,
+            CachedRole role,
+            Bytes key,
+            @Nullable Target owner) {
+        boolean isEagerCollection() {
+            return reference.collection() != null
+                    && reference.path() != null
+                    && reference.fetches().isEmpty();
+        }
+    }
 
     private record Visit(Bytes key, FetchTree fetches) {}
 
@@ -48,6 +59,9 @@ final class ReferenceWalk {
     private final Set<Object> visited = new HashSet<>();
     private final Deque<Target> queue = new ArrayDeque<>();
     private final List<Target> remote = new ArrayList<>();
+
+    /** The statements below each eager collection. The session keeps them, or each element that refers to the owner would walk all others. */
+    private final Map<Bytes, Integer> collectionCosts = new HashMap<>();
 
     /** What becomes of an entry that the near cache does not take. Its round trip counts as a statement. */
     private final RegionReads.Prefetch ifNotKept;
@@ -86,43 +100,64 @@ final class ReferenceWalk {
         References.scan(Reference.to(key), value, session.getFactory(), this::add);
     }
 
-    void add(Reference reference) {
+    void add(Reference root) {
+        add(root, null);
+    }
+
+    private void add(Reference reference, @Nullable Target owner) {
         Object id = reference.id();
         EntityPersister entity = reference.entity();
         if (id == null) {
-            statements++;
+            count(1, owner);
         } else if (entity == null) {
             CollectionPersister collection = Objects.requireNonNull(reference.collection());
             boolean isFiltered = session.getLoadQueryInfluencers().hasEnabledFilters()
                     && collection.isAffectedByEnabledFilters(session);
             if (!collection.hasCache() || isFiltered) {
-                addUncached(collection.getRole(), id);
+                addUncached(collection.getRole(), id, owner);
             } else if (collection.getCacheAccessStrategy() instanceof CachedRole role) {
-                addCached(reference, role, keys.ofCollectionParts(id, collection, session.getTenantIdentifier()));
+                addCached(new Target(
+                        reference, role, keys.ofCollectionParts(id, collection, session.getTenantIdentifier()), owner));
             }
         } else if (!reference.fetches().isEmpty() || !isInSession(entity, id)) {
             if (!entity.canReadFromCache()) {
-                addUncached(entity.getRootEntityName(), id);
+                addUncached(entity.getRootEntityName(), id, owner);
             } else if (entity.getCacheAccessStrategy() instanceof CachedRole role) {
-                addCached(reference, role, keys.ofEntityParts(id, entity, session.getTenantIdentifier()));
+                addCached(new Target(
+                        reference, role, keys.ofEntityParts(id, entity, session.getTenantIdentifier()), owner));
             }
         }
     }
 
-    private void addUncached(String role, Object id) {
+    private void addUncached(String role, Object id, @Nullable Target owner) {
         if (visited.add(List.of(role, id))) {
-            statements++;
+            count(1, owner);
         }
     }
 
-    private void addCached(Reference reference, CachedRole role, Bytes key) {
-        if (!visited.add(reference.fetches().isEmpty() ? key : new Visit(key, reference.fetches()))) {
+    private void addCached(Target target) {
+        FetchTree fetches = target.reference.fetches();
+        if (!visited.add(fetches.isEmpty() ? target.key : new Visit(target.key, fetches))) {
             return;
         }
-        if (role.isReadable(session, key, reference.entity())) {
-            queue.add(new Target(reference, role, key));
+        Integer known =
+                target.isEagerCollection() ? TransactionSync.of(session).reads().collectionCost(target.key) : null;
+        if (known != null) {
+            count(known, target.owner);
+        } else if (target.role.isReadable(session, target.key, target.reference.entity())) {
+            if (target.isEagerCollection()) {
+                collectionCosts.put(target.key, 0);
+            }
+            queue.add(target);
         } else {
-            statements++;
+            count(1, target.owner);
+        }
+    }
+
+    private void count(int more, @Nullable Target below) {
+        statements += more;
+        for (Target each = below; each != null; each = each.owner) {
+            collectionCosts.computeIfPresent(each.key, (key, cost) -> cost + more);
         }
     }
 
@@ -159,6 +194,9 @@ final class ReferenceWalk {
         while (advance()) {
             prefetch();
         }
+        remote.forEach(abandoned -> count(1, abandoned));
+        collectionCosts.forEach(
+                (key, cost) -> TransactionSync.of(session).reads().recordCollectionCost(key, cost));
         return statements;
     }
 
@@ -183,7 +221,7 @@ final class ReferenceWalk {
         }
         Object value = reader.peek(target.key, target.role.tag());
         if (value != null) {
-            References.scan(target.reference, value, session.getFactory(), this::add);
+            References.scan(target.reference, value, session.getFactory(), found -> add(found, target));
         }
         return value != null;
     }
@@ -191,7 +229,7 @@ final class ReferenceWalk {
     private void countAbsent(Target target) {
         if (!expand(target)) { // unless it has just arrived
             target.role.region().writer().forgetSent(target.key);
-            statements++;
+            count(1, target);
         }
     }
 

@@ -30,7 +30,9 @@ public final class RegionWriter {
     /** Null on a member, and without a near cache. */
     private final @Nullable SentLoadTracker sent;
 
-    private final Map<Bytes, CompletableFuture<?>> pending = new ConcurrentHashMap<>();
+    private record Pending(CompletableFuture<?> done, boolean isLoad) {}
+
+    private final Map<Bytes, Pending> pending = new ConcurrentHashMap<>();
 
     RegionWriter(StoreConnection store, RegionHandle region, EntryReader reader, @Nullable SentLoadTracker sent) {
         this.store = store;
@@ -56,7 +58,9 @@ public final class RegionWriter {
             return false;
         }
         recordSent(key, value);
-        track(key, store.loads().add(region, load(key, value, transaction)), () -> DONE);
+        remember(
+                key,
+                new Pending(settle(key, store.loads().add(region, load(key, value, transaction)), () -> DONE), true));
         transaction.reads().onLoadQueued();
         return true;
     }
@@ -85,20 +89,27 @@ public final class RegionWriter {
         }
     }
 
-    /**
-     * Tracks a command while it is in flight. Returns false if it was dropped.
-     *
-     * @param ifRefused runs on a store thread if the command fails or its condition does not hold; must not block
-     */
-    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose awaits the nested future
+    /** Tracks a command while it is in flight. Returns false if it was dropped. */
     private boolean track(
             Bytes key,
             @Nullable CompletableFuture<List<Outcome>> offered,
             Supplier<CompletableFuture<List<Outcome>>> ifRefused) {
-        if (offered == null) {
-            return false;
+        if (offered != null) {
+            remember(key, new Pending(settle(key, offered, ifRefused), false));
         }
-        CompletableFuture<?> done = offered.handle((outcomes, failure) -> {
+        return offered != null;
+    }
+
+    private void remember(Bytes key, Pending write) {
+        pending.put(key, write);
+        var unused = write.done.whenComplete((outcomes, failure) -> pending.remove(key, write));
+    }
+
+    /** @param ifRefused runs on a store thread if the command fails or its condition does not hold; must not block */
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose awaits the nested future
+    private CompletableFuture<?> settle(
+            Bytes key, CompletableFuture<List<Outcome>> offered, Supplier<CompletableFuture<List<Outcome>>> ifRefused) {
+        return offered.handle((outcomes, failure) -> {
                     if (failure == null && outcomes.get(0).status() == Outcome.Status.HELD) {
                         return DONE;
                     }
@@ -107,9 +118,6 @@ public final class RegionWriter {
                     return failure != null && StoreConnection.isFull(failure) ? evict(key) : ifRefused.get();
                 })
                 .thenCompose(next -> next);
-        pending.put(key, done);
-        var unused = done.whenComplete((outcomes, failure) -> pending.remove(key, done));
-        return true;
     }
 
     private CompletableFuture<List<Outcome>> evict(Bytes key) {
@@ -124,14 +132,14 @@ public final class RegionWriter {
         return pending.containsKey(key);
     }
 
-    /** Waits for this node's write of the key, if one is in flight. After a timeout, nobody waits for those now in flight. */
+    /** Waits for this node's write of the key, if one is in flight. After a timeout, nobody waits for the loads now in flight. */
     public void awaitPending(Bytes key) {
-        CompletableFuture<?> done = pending.get(key);
-        if (done != null && !done.isDone()) {
+        Pending write = pending.get(key);
+        if (write != null && !write.done.isDone()) {
             long began = System.nanoTime();
             store.loads().flush();
-            if (!BestEffort.await(done)) {
-                pending.clear();
+            if (!BestEffort.await(write.done)) {
+                pending.values().removeIf(Pending::isLoad);
             }
             region.recordWaitSince(began);
         }
@@ -139,7 +147,8 @@ public final class RegionWriter {
 
     void awaitAllPending() {
         store.loads().flush();
-        BestEffort.await(CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new)));
+        BestEffort.await(CompletableFuture.allOf(
+                pending.values().stream().map(Pending::done).toArray(CompletableFuture<?>[]::new)));
     }
 
     /**

@@ -10,7 +10,7 @@ public final class RegionReads {
     private static final int MISS_STREAK = 8;
 
     /** Bounds the memory of a long transaction. */
-    private static final int MAX_KEYS = 1 << 16;
+    static final int MAX_KEYS = 1 << 16;
 
     /** The result of a prefetch. */
     public enum Prefetch {

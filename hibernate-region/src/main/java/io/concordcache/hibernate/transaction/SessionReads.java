@@ -2,6 +2,7 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.LoadQueue;
 import io.concordcache.hibernate.store.RegionHandle;
+import io.concordcache.raft.core.Bytes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,10 @@ public final class SessionReads {
 
     private final LoadQueue queue;
     private final Map<RegionHandle, RegionReads> regions = new HashMap<>();
+
+    /** The statements that the eager collections examined since the last statement would cost. Null if there are none. */
+    private @Nullable Map<Bytes, Integer> collectionCosts;
+
     private @Nullable Query query;
     private @Nullable MultiLoad multiLoad;
     private long loads;
@@ -56,7 +61,19 @@ public final class SessionReads {
     /** Forgets what the previous transaction has learned. */
     void reset() {
         regions.clear();
+        collectionCosts = null;
         loads = 0;
+    }
+
+    public @Nullable Integer collectionCost(Bytes key) {
+        return collectionCosts == null ? null : collectionCosts.get(key);
+    }
+
+    public void recordCollectionCost(Bytes key, int statements) {
+        if (collectionCosts == null || collectionCosts.size() >= RegionReads.MAX_KEYS) {
+            collectionCosts = new HashMap<>();
+        }
+        collectionCosts.put(key, statements);
     }
 
     public @Nullable Query query() {
@@ -70,6 +87,7 @@ public final class SessionReads {
         query = started;
         return () -> {
             query = outer;
+            collectionCosts = null;
             if (started.onEnd != null) {
                 started.onEnd.run();
             }

@@ -282,7 +282,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     public boolean isSpacePending(RegionHandle timestamps, Bytes space) {
         LockTarget place = new LockTarget(timestamps, space);
-        return shared().findWriter(each -> each.spaces.contains(place)) != null;
+        return hasPending() && shared().findWriter(each -> each.spaces.contains(place)) != null;
     }
 
     public void lock(RegionHandle region, Bytes key) {

@@ -76,6 +76,9 @@ final class Library {
     @Entity(name = "Book")
     @Cacheable
     @QueryCacheLayout(layout = CacheLayout.SHALLOW)
+    @FetchProfile(
+            name = "authors",
+            fetchOverrides = @FetchProfile.FetchOverride(entity = Book.class, association = "author"))
     static class Book {
         @Id
         long id;

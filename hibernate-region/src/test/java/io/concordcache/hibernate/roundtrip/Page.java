@@ -69,6 +69,10 @@ enum Page {
         session.clear();
         return shelf.books.size();
     }),
+    COLLECTION_WITH_FETCH_PROFILE(2, 1, (session, size) -> {
+        session.enableFetchProfile("authors");
+        return shelf(session, size).books.size();
+    }),
     ENTITY_GRAPH(0, 1, (session, size) -> {
         EntityGraph<Shelf> graph = ((jakarta.persistence.EntityManager) session).createEntityGraph(Shelf.class);
         graph.addAttributeNodes("books");

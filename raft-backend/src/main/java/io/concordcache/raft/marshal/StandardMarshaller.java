@@ -8,6 +8,7 @@ import java.io.ObjectInputFilter;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,8 @@ public final class StandardMarshaller implements Marshaller {
     public static final int DEFAULT_MAX_DEPTH = 500;
 
     private static final ClassFilter UNFILTERED = ClassFilter.of(FilterMode.OFF, List.of());
+
+    private static final BuiltInCodec<?> LONGS = Objects.requireNonNull(BuiltInCodec.of(Long.class));
 
     private final ClassFilter filter;
     private final ClassResolver resolver;
@@ -79,6 +82,9 @@ public final class StandardMarshaller implements Marshaller {
     /** {@inheritDoc} */
     @Override
     public byte[] marshal(Object value) {
+        if (value instanceof Long) { // the usual identifier
+            return LONGS.encode(value);
+        }
         return value instanceof String text ? StringCodec.encode(text) : marshal(value, part -> {});
     }
 
