@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.metamodel.mapping.PluralAttributeMapping;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
@@ -77,9 +78,35 @@ public final class DomainReader {
         if (region.reader().isLocal(key.bytes())) {
             return region.value(key.bytes(), role.tag(), true);
         }
-        Object value = reads.isWorthAsking(key.bytes()) ? region.value(key.bytes(), role.tag(), false) : null;
+        Object value = null;
+        if (reads.isWorthAsking(key.bytes())) {
+            if (reads.isFirstRoundTrip()) {
+                prefetchCollections(session, key);
+            }
+            value = region.value(key.bytes(), role.tag(), false);
+        }
         reads.recordRemoteRead(value != null);
         return value;
+    }
+
+    /** Starts reading the cached collections of an entity, which a page that begins with that entity is likely to show. */
+    private static void prefetchCollections(SharedSessionContractImplementor session, RegionKey owner) {
+        EntityPersister entity = owner.entity();
+        if (entity == null || !entity.hasCollections()) {
+            return;
+        }
+        entity.forEachAttributeMapping(attribute -> {
+            if (attribute instanceof PluralAttributeMapping plural
+                    && plural.getCollectionDescriptor().getCacheAccessStrategy() instanceof CachedRole role
+                    && role.region().isUsable()) {
+                Bytes key = role.region()
+                        .context()
+                        .keys()
+                        .ofCollectionParts(
+                                owner.parts(), plural.getCollectionDescriptor(), session.getTenantIdentifier());
+                var unused = role.region().reader().prefetch(List.of(key));
+            }
+        });
     }
 
     /** Prefetches a key together with the loads that are pending in the session, if there are any. */

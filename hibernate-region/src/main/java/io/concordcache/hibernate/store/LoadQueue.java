@@ -6,8 +6,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the state that sessions load, to put it into the store in batches. A delay is safe, because the store rejects a load if
@@ -20,6 +22,9 @@ public final class LoadQueue {
     /** With this many, it has fallen behind, and the caller does. */
     private static final int MAX_QUEUED = 2_048;
 
+    /** How long a load waits for the end of its transaction. */
+    private static final Duration MAX_DELAY = Duration.ofMillis(50);
+
     record Load(RegionHandle region, Command.PutFromLoad command, CompletableFuture<List<Outcome>> outcomes) {}
 
     private final RetryTimer timer;
@@ -31,6 +36,7 @@ public final class LoadQueue {
     // Guarded by this.
     private List<Load> queued = new ArrayList<>();
     private boolean isFlushDue;
+    private @Nullable Future<?> delayedFlush;
 
     /** @param sender submits loads, and completes their outcomes later */
     LoadQueue(RetryTimer timer, Consumer<List<Load>> sender) {
@@ -38,7 +44,7 @@ public final class LoadQueue {
         this.sender = sender;
     }
 
-    /** Queues a load. The caller must later call {@link #flush} or {@link #flushInBackground}. */
+    /** Queues a load. The caller must then request one of the flushes. */
     public CompletableFuture<List<Outcome>> add(RegionHandle region, Command.PutFromLoad command) {
         Load load = new Load(region, command, new CompletableFuture<>());
         int size;
@@ -75,6 +81,10 @@ public final class LoadQueue {
         List<Load> all = queued;
         queued = new ArrayList<>();
         isFlushDue = false;
+        if (delayedFlush != null) {
+            delayedFlush.cancel(false);
+            delayedFlush = null;
+        }
         return all;
     }
 
@@ -82,6 +92,13 @@ public final class LoadQueue {
         if (!isFlushDue && !queued.isEmpty()) {
             isFlushDue = true;
             var unused = timer.schedule(this::flush, Duration.ZERO);
+        }
+    }
+
+    /** Flushes in the background after a short delay, unless another flush comes first. */
+    public synchronized void flushLater() {
+        if (delayedFlush == null && !queued.isEmpty()) {
+            delayedFlush = timer.schedule(this::flush, MAX_DELAY);
         }
     }
 }

@@ -51,6 +51,10 @@ public final class RegionReads {
         return ++roundTrips;
     }
 
+    public boolean isFirstRoundTrip() {
+        return roundTrips == 1;
+    }
+
     /** Records the result of a single read that the near cache could not serve, whether or not it was sent. */
     public void recordRemoteRead(boolean isHit) {
         misses = isHit ? 0 : misses + 1;

@@ -6,6 +6,7 @@ import io.concordcache.raft.core.Bytes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ public final class SessionReads {
     public record MultiLoad(EntityPersister entity, List<?> ids) {}
 
     private final LoadQueue queue;
+    private final BooleanSupplier isInTransaction;
     private final Map<RegionHandle, RegionReads> regions = new HashMap<>();
 
     /** The statements that the eager collections examined since the last statement would cost. Null if there are none. */
@@ -50,7 +52,9 @@ public final class SessionReads {
     private long loads;
     private boolean hasQueuedLoads;
 
-    SessionReads(LoadQueue queue) {
+    /** @param isInTransaction whether a transaction is running whose end will call {@link #reset} */
+    SessionReads(LoadQueue queue, BooleanSupplier isInTransaction) {
+        this.isInTransaction = isInTransaction;
         this.queue = queue;
     }
 
@@ -58,8 +62,9 @@ public final class SessionReads {
         return regions.computeIfAbsent(region, first -> new RegionReads());
     }
 
-    /** Forgets what the previous transaction has learned. */
+    /** Sends the loads of the previous transaction, and forgets what it has learned. */
     void reset() {
+        sendLoads();
         regions.clear();
         collectionCosts = null;
         loads = 0;
@@ -103,7 +108,7 @@ public final class SessionReads {
         multiLoad = current;
     }
 
-    /** Sends a queued load with the others of its statement. */
+    /** Sends a queued load with the others of its transaction, or else of its statement. */
     public void onLoadQueued() {
         loads++;
         hasQueuedLoads = true;
@@ -112,6 +117,10 @@ public final class SessionReads {
 
     private void sendLoads() {
         if (query != null || !hasQueuedLoads) {
+            return;
+        }
+        if (isInTransaction.getAsBoolean()) {
+            queue.flushLater();
             return;
         }
         hasQueuedLoads = false;

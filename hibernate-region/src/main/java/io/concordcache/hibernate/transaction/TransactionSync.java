@@ -221,9 +221,9 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     @Override
     public void transactionCompleted(boolean successful) {
         complete(successful);
-        resetReads();
         ownsTransaction = false;
         defersLocks = false;
+        resetReads();
     }
 
     private boolean hasChanged() {
@@ -255,7 +255,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     public SessionReads reads() {
         if (reads == null) {
-            reads = new SessionReads(store.loads());
+            reads = new SessionReads(store.loads(), () -> ownsTransaction);
         }
         return reads;
     }
