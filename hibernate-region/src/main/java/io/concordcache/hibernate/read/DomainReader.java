@@ -38,7 +38,8 @@ public final class DomainReader {
         }
         boolean isLocal = region.prepareRead(key.bytes());
         Object value = isLocal ? region.value(key.bytes(), role.tag(), true) : readRemote(role, session, key);
-        if (value == null || (role.hasReferences() && !isWorthServing(role, session, key, value))) {
+        boolean hasReferences = role.hasReferences() || References.hasSubselects(session, key.entity());
+        if (value == null || (hasReferences && !isWorthServing(role, session, key, value))) {
             region.counters().miss();
             return null;
         }

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.hibernate.engine.spi.EntityHolder;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.metamodel.mapping.CollectionPart;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.CompositeType;
@@ -42,6 +43,12 @@ final class ReferenceWalk {
             CachedRole role,
             Bytes key,
             @Nullable Target owner) {
+        /** Returns true for one of a walk's roots, and for an element of a collection. */
+        boolean isOneOfMany() {
+            Reference.Step path = reference.path();
+            return path == null || path.association() instanceof CollectionPart;
+        }
+
         boolean isEagerCollection() {
             return reference.collection() != null
                     && reference.path() != null
@@ -97,7 +104,9 @@ final class ReferenceWalk {
     /** Starts at a value that has been read. */
     void addReferencesOf(RegionKey key, Object value) {
         visited.add(key.bytes());
-        References.scan(Reference.to(key), value, session.getFactory(), this::add);
+        boolean isOneOfMany =
+                References.hasSubselects(session, key.entity()) && new PendingLoads(session, key).isInBatch();
+        References.scan(Reference.to(key), value, isOneOfMany, session, this::add);
     }
 
     void add(Reference root) {
@@ -216,12 +225,14 @@ final class ReferenceWalk {
     /** Adds the target's own references. Returns false if this node does not have it. */
     private boolean expand(Target target) {
         RegionReader reader = target.role.region().reader();
-        if (!target.role.hasReferences() && target.reference.fetches().isEmpty()) {
+        if (!target.role.hasReferences()
+                && !References.hasSubselects(session, target.reference.entity())
+                && target.reference.fetches().isEmpty()) {
             return reader.containsLocally(target.key, target.role.tag());
         }
         Object value = reader.peek(target.key, target.role.tag());
         if (value != null) {
-            References.scan(target.reference, value, session.getFactory(), found -> add(found, target));
+            References.scan(target.reference, value, target.isOneOfMany(), session, found -> add(found, target));
         }
         return value != null;
     }

@@ -10,7 +10,9 @@ import org.hibernate.cache.spi.entry.CacheEntry;
 import org.hibernate.cache.spi.entry.CollectionCacheEntry;
 import org.hibernate.engine.FetchStyle;
 import org.hibernate.engine.FetchTiming;
+import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.mapping.AttributeMapping;
 import org.hibernate.metamodel.mapping.EmbeddableValuedModelPart;
 import org.hibernate.metamodel.mapping.EntityValuedModelPart;
@@ -31,7 +33,11 @@ public final class References {
     private final Reference owner;
     private final Consumer<Reference> found;
 
-    private References(Reference owner, Consumer<Reference> found) {
+    /** Null unless the owner's lazy collections count if they have subselect fetching. */
+    private final @Nullable LoadQueryInfluencers subselects;
+
+    private References(Reference owner, @Nullable LoadQueryInfluencers subselects, Consumer<Reference> found) {
+        this.subselects = subselects;
         this.owner = owner;
         this.found = found;
     }
@@ -73,9 +79,24 @@ public final class References {
         return part instanceof EntityCollectionPart;
     }
 
-    /** Reports the references in the cached value of an entity or collection. */
-    static void scan(Reference owner, Object value, SessionFactoryImplementor factory, Consumer<Reference> found) {
-        References references = new References(owner, found);
+    /** Returns whether an entity has lazy collections that Hibernate loads together only if their owners came from one statement. */
+    static boolean hasSubselects(SharedSessionContractImplementor session, @Nullable EntityPersister entity) {
+        return entity != null && session.getLoadQueryInfluencers().hasSubselectLoadableCollections(entity);
+    }
+
+    /**
+     * Reports the references in the cached value of an entity or collection.
+     *
+     * @param isOneOfMany whether a miss would load the owner together with others of its type
+     */
+    static void scan(
+            Reference owner,
+            Object value,
+            boolean isOneOfMany,
+            SharedSessionContractImplementor session,
+            Consumer<Reference> found) {
+        References references = new References(owner, isOneOfMany ? session.getLoadQueryInfluencers() : null, found);
+        SessionFactoryImplementor factory = session.getFactory();
         EntityPersister entity = owner.entity();
         if (entity != null) {
             CacheEntry entry = (CacheEntry) entity.getCacheEntryStructure().destructure(value, factory);
@@ -118,9 +139,16 @@ public final class References {
         }
         if (state instanceof Object[] parts && part instanceof EmbeddableValuedModelPart embedded) {
             scanAttributes(embedded.getEmbeddableTypeDescriptor(), parts, fetches.below(part));
-        } else if (fetches.joins(part) || (isEager(part) && !owner.isReachedBy(part))) { // a join follows no cycle
+        } else if (fetches.joins(part)
+                || ((isEager(part) || isSubselect(part)) && !owner.isReachedBy(part))) { // a join follows no cycle
             report(part, state, fetches.below(part));
         }
+    }
+
+    private boolean isSubselect(ModelPart part) {
+        return subselects != null
+                && part instanceof PluralAttributeMapping plural
+                && subselects.effectiveSubselectFetchEnabled(plural.getCollectionDescriptor());
     }
 
     private void report(ModelPart part, @Nullable Object state, FetchTree fetches) {

@@ -34,7 +34,7 @@ import org.hibernate.annotations.QueryCacheLayout;
 /** Entities with assigned ids. Shelf {@code n} has the books, loans and notes {@code n} to {@code 2n - 1}. */
 final class Library {
     static final Class<?>[] ENTITIES = {
-        Shelf.class, Book.class, Loan.class, Note.class, Author.class, Reader.class, Card.class
+        Shelf.class, Book.class, Loan.class, Note.class, Author.class, Reader.class, Card.class, Journal.class
     };
 
     private Library() {}
@@ -59,6 +59,10 @@ final class Library {
         @ManyToMany
         @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
         Set<Note> notes = new HashSet<>();
+
+        @ManyToMany
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        List<Journal> journals = new ArrayList<>();
 
         @ElementCollection
         @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
@@ -97,9 +101,22 @@ final class Library {
         Set<String> tags = new HashSet<>();
 
         @ElementCollection
-        @Fetch(FetchMode.SUBSELECT)
         @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
         Set<String> languages = new HashSet<>();
+    }
+
+    @Entity(name = "Journal")
+    @Cacheable
+    static class Journal {
+        @Id
+        long id;
+
+        String title = "title";
+
+        @ElementCollection
+        @Fetch(FetchMode.SUBSELECT)
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        Set<String> topics = new HashSet<>(Set.of("topic"));
     }
 
     @Entity(name = "Author")
@@ -203,6 +220,10 @@ final class Library {
             shelf.mentions.add(mention);
             shelf.loans.put("loan" + id, loan);
             shelf.notes.add(note);
+            Journal journal = new Journal();
+            journal.id = id;
+            session.persist(journal);
+            shelf.journals.add(journal);
         }
     }
 }

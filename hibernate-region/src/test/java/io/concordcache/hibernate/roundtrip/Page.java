@@ -49,7 +49,20 @@ enum Page {
             0, 1, (session, size) -> query(session, Card.class, size).size()),
     BATCH_OF_PROXIES(1, 1, (session, size) -> initialize(query(session, Book.class, size), book -> book.author)),
     BATCH_OF_COLLECTIONS(1, 1, (session, size) -> initialize(query(session, Book.class, size), book -> book.tags)),
-    SUBSELECT(1, 1, (session, size) -> initialize(query(session, Book.class, size), book -> book.languages)),
+    SUBSELECT(
+            1,
+            1,
+            (session, size) -> initialize(query(session, Library.Journal.class, size), journal -> journal.topics)),
+    COLLECTION_WITH_SUBSELECT(
+            4, 0, (session, size) -> initialize(shelf(session, size).journals, journal -> journal.topics)),
+    FIND_MULTIPLE_WITH_SUBSELECT(
+            2,
+            0,
+            (session, size) -> initialize(
+                    session.byMultipleIds(Library.Journal.class)
+                            .with(CacheMode.NORMAL)
+                            .multiLoad(Library.ids(size)),
+                    journal -> journal.topics)),
     SHALLOW_QUERY(2, 0, (session, size) -> cachedQuery(session, "from Book where id", size)),
     SHALLOW_QUERY_WITH_JOIN_FETCH(
             4,

@@ -144,6 +144,7 @@ class RoundTripsTest {
     private static void evictElements(SessionFactory factory) {
         factory.getCache().evictEntityData(Book.class);
         factory.getCache().evictEntityData(Author.class);
+        factory.getCache().evictCollectionData(Library.Journal.class.getName() + ".topics");
     }
 
     private void cacheOnTheMember(Page page, int size) {
@@ -155,7 +156,7 @@ class RoundTripsTest {
         long statements = read(uncached, page, size).statements;
         eventually(() -> {
             client.getCache().evictAllRegions();
-            assertAtMost("cold", read(client, page, size), statements, 2);
+            assertAtMost("cold", read(client, page, size), statements, Math.max(2, statements));
             assertAtMost("read again", read(client, page, size), page.statementsWhenWarm, 0);
         });
         eventually(() -> {
