@@ -3,6 +3,8 @@ package io.concordcache.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreHolder;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Persistence;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import javax.cache.configuration.MutableConfiguration;
 import org.hibernate.SessionFactory;
 import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
+import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +79,9 @@ class PersistenceTest {
     }
 
     private static void readsWhatWasWrittenFromTheCache(SessionFactory factory) {
+        RegionFactory regions = factory.getCache().unwrap(RegionFactory.class);
+        CacheStore store = ((StoreHolder) regions).store();
+        assertThat(store.caches()).anyMatch(cache -> cache.definition().name().contains("Country"));
         factory.inTransaction(session -> session.persist(new Country("fr", "France")));
         Statistics statistics = factory.getStatistics();
         long statements = statistics.getPrepareStatementCount();
