@@ -4,6 +4,7 @@ import io.concordcache.raft.commit.AppliedIndex;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.near.BoundedStalenessCache;
 import io.concordcache.raft.ratis.link.MemberChannels;
@@ -117,6 +118,10 @@ final class ChangeFeeds {
         } finally {
             scheduleCheck();
         }
+    }
+
+    boolean isOpen(CacheStore.Subscription feed) {
+        return all.contains(feed);
     }
 
     /** Returns whether all feeds are passive, and connected to this member. */
@@ -237,7 +242,7 @@ final class ChangeFeeds {
         private volatile long reportsUpTo;
         private volatile long reportsUntilNanos = System.nanoTime();
 
-        /** Whether the feed has ended because nobody reads its near cache. */
+        /** Whether the feed has ended, and the next read of its near cache opens another. */
         private volatile boolean dropped;
 
         private final AtomicLong idleChanges = new AtomicLong();
@@ -388,6 +393,7 @@ final class ChangeFeeds {
             }
             StoreException failure = ResponseMapper.toException(response);
             if (failure instanceof RequestRejectedException) {
+                dropped = Partition.isPartitionId(cacheId); // it returns if a rollback has removed it
                 end();
                 if (near != null) {
                     near.missed();

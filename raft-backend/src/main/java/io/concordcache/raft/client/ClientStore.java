@@ -38,6 +38,7 @@ import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.Observers;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RemoteGroup;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.ShardMetrics;
@@ -78,7 +79,7 @@ import org.jspecify.annotations.Nullable;
  * The store of a client of a remote cluster. Writes go to the leader under the client's own session, through another
  * member if the leader is unreachable. Reads and change streams use one member, and fail over to another.
  */
-public final class ClientStore implements CacheStore {
+public final class ClientStore implements CacheStore, RemoteGroup {
 
     /** How many chunks of a backup may be in flight. */
     private static final int AHEAD = 8;
@@ -583,8 +584,13 @@ public final class ClientStore implements CacheStore {
 
     @Override
     public ShardState shardState() {
+        long generation = servers.logGeneration();
+        long seen = reads.seenIndex();
         if (servers.read(new Request.Shard(), ReadLevel.LINEARIZABLE, operationTimeout())
                 instanceof Response.Shard shard) {
+            if (shard.index() < seen) {
+                servers.onRollback(generation);
+            }
             // A session read must not see this shard before it had the slots that the caller now routes to it.
             reads.recordIndex(shard.index());
             reads.clock().observed(shard.state().nowMillis());
@@ -659,6 +665,16 @@ public final class ClientStore implements CacheStore {
             throw new StoreUnavailableException("not subscribed: interrupted", e);
         }
         return feed;
+    }
+
+    @Override
+    public boolean hasEnded(Subscription subscription) {
+        return !feeds.isOpen(subscription);
+    }
+
+    @Override
+    public void pin(Runnable onReplaced) {
+        servers.pin(onReplaced);
     }
 
     @Override

@@ -82,6 +82,10 @@ final class ServerPool {
     private volatile ClusterId clusterId = ClusterId.NONE;
 
     private volatile Runnable onNewCluster = () -> {};
+
+    /** Null if the client follows a cluster that replaces its own. */
+    private volatile @Nullable Runnable onReplaced;
+
     private volatile LongConsumer onLoadStamp = stamp -> {};
     /** Whether the last probe of each advertised address found this cluster. */
     private final Map<String, Boolean> reachable = new ConcurrentHashMap<>();
@@ -125,6 +129,21 @@ final class ServerPool {
      */
     void onNewCluster(Runnable listener) {
         onNewCluster = listener;
+    }
+
+    /** As {@link io.concordcache.raft.store.RemoteGroup#pin}. */
+    void pin(Runnable listener) {
+        onReplaced = listener;
+    }
+
+    /** Forgets the log of this generation, which has become shorter although the cluster id is the same. */
+    synchronized void onRollback(long generation) {
+        if (generation == logGeneration) {
+            LOG.warn("The members {} have restarted with an older state, and lost their newest writes", advertised);
+            logGeneration++;
+            configurationIndex = -1;
+            onNewCluster.run();
+        }
     }
 
     /** @param listener receives the load timestamps in probe responses from this client's cluster; must not block */
@@ -182,6 +201,11 @@ final class ServerPool {
                 ? !hasMostAddresses(here)
                 : recoveries < 0 || (id.epoch() <= clusterId.epoch() && here.configurationIndex() < configurationIndex);
         if (here.all().isEmpty() || (isDoubtful && now - confirmedAt < STALE.toNanos())) {
+            return;
+        }
+        Runnable pinned = onReplaced;
+        if (isOther && pinned != null) {
+            pinned.run();
             return;
         }
         if (isOther) {

@@ -3,10 +3,12 @@ package io.concordcache.raft.shard.route;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.StoreException;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +49,7 @@ final class MergedFeed implements CacheStore.Subscription {
 
     // Guarded by this.
     private final ChangeMerger merger;
+    private final Set<Long> subscribedBefore = new HashSet<>();
     private @Nullable Change timed;
 
     MergedFeed(SlotRouter router, ChangeListener listener, Consumer<MergedFeed> onClose) {
@@ -89,24 +92,36 @@ final class MergedFeed implements CacheStore.Subscription {
                                         .isEmpty());
     }
 
-    /** Subscribes to new shards, and leaves removed ones. Does not block. */
+    /** Subscribes to new shards and connections, renews subscriptions that a shard has ended, and leaves removed shards. Does not block. */
     void followShards() {
         List<ShardConnection> shards = router.directory().connections();
-        subscriptions.keySet().removeIf(shard -> !shards.contains(shard)); // the directory closes its store
-        for (ShardConnection shard : shards.subList(1, shards.size())) {
-            ShardState state = shard.state();
+        subscriptions.forEach((shard, subscription) -> {
+            if (!shards.contains(shard)) {
+                if (router.directory().find(shard.shard().id()) != null) {
+                    unsubscribe(shard); // its successor delivers the same changes
+                } else {
+                    subscriptions.remove(shard); // the directory closes its store, after its last changes
+                }
+            } else if (subscription.filter(shard::hasEnded).isPresent()) {
+                unsubscribe(shard);
+            }
+        });
+        for (ShardConnection shard : opened ? shards : shards.subList(1, shards.size())) {
+            ShardState state = shard.claimedState();
             if (state == null || closed || shard.failure() != null) {
                 continue;
             }
             if (state.find(router.partitionId()) == null) {
-                unsubscribeIfLost(shard);
+                if (shard.shard().id() != Topology.HOME) { // whose stream reports the destruction
+                    unsubscribe(shard);
+                }
             } else if (subscriptions.putIfAbsent(shard, Optional.empty()) == null) {
                 execute(() -> trySubscribe(shard));
             }
         }
     }
 
-    private void unsubscribeIfLost(ShardConnection shard) {
+    private void unsubscribe(ShardConnection shard) {
         Optional<CacheStore.Subscription> known = subscriptions.getOrDefault(shard, Optional.empty());
         if (known.isPresent() && subscriptions.remove(shard, known)) {
             execute(known.get()::close);
@@ -136,7 +151,8 @@ final class MergedFeed implements CacheStore.Subscription {
             ShardState state = shard.store().shardState();
             Partition partition = state.partition(router.partitionId());
             synchronized (this) {
-                if (opened && partition != null && partition.lastGain() != 0) {
+                boolean isRenewal = !subscribedBefore.add(shardId);
+                if (opened && (isRenewal || (partition != null && partition.lastGain() != 0))) {
                     listener.missed();
                 }
                 merger.start(shardId, state.stamp());
@@ -225,14 +241,14 @@ final class MergedFeed implements CacheStore.Subscription {
         closed = true;
         onClose.accept(this);
         if (Thread.holdsLock(this)) {
-            execute(this::unsubscribe); // called by the listener, for which another shard's stream may be waiting
+            execute(this::unsubscribeAll); // called by the listener, for which another shard's stream may be waiting
         } else {
-            unsubscribe();
+            unsubscribeAll();
         }
         released.complete(null);
     }
 
-    private void unsubscribe() {
+    private void unsubscribeAll() {
         subscriptions.values().forEach(subscription -> subscription.ifPresent(CacheStore.Subscription::close));
     }
 }

@@ -1,23 +1,36 @@
 package io.concordcache.raft.shard.route;
 
+import io.concordcache.raft.core.ShardIdentity;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.RemoteGroup;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** The store of one shard, and the last state that it reported. Connects lazily. Thread-safe. */
+/**
+ * The store of one shard, and the last state that it reported. Connects lazily, and to one Raft group only: the directory replaces a
+ * connection that {@link #isOutdated}. Thread-safe.
+ */
 public final class ShardConnection implements AutoCloseable {
     private final ShardConnector connector;
     private final Executor executor;
     private final Runnable onState;
+    private final Set<String> firstServers;
     private volatile Topology.Shard shard;
+    private volatile ShardIdentity home;
+
+    /** The client; it becomes the {@link #store} once its group has been identified. */
+    private volatile @Nullable CacheStore client;
+
+    private volatile boolean groupChanged;
     private volatile @Nullable CacheStore store;
     private volatile @Nullable ShardState state;
     private volatile @Nullable StoreException failure;
@@ -28,8 +41,11 @@ public final class ShardConnection implements AutoCloseable {
     private boolean closed;
 
     /** @param onState runs after each refresh, before its future completes */
-    ShardConnection(Topology.Shard shard, ShardConnector connector, Executor executor, Runnable onState) {
+    ShardConnection(
+            Topology.Shard shard, ShardIdentity home, ShardConnector connector, Executor executor, Runnable onState) {
         this.shard = shard;
+        this.home = home;
+        this.firstServers = Set.copyOf(shard.servers());
         this.connector = connector;
         this.executor = executor;
         this.onState = onState;
@@ -39,8 +55,25 @@ public final class ShardConnection implements AutoCloseable {
         return shard;
     }
 
-    void update(Topology.Shard now) {
+    void update(Topology.Shard now, ShardIdentity ofHome) {
         shard = now;
+        home = ofHome;
+    }
+
+    /** Returns whether only a new connection can reach the shard. One that works follows a change of members by itself. */
+    boolean isOutdated(Topology.Shard now) {
+        return groupChanged || ((store == null || failure != null) && !firstServers.equals(Set.copyOf(now.servers())));
+    }
+
+    /** Returns the last state, if the group was this shard then. Until it is fenced, it may hold the slots of an earlier id. */
+    @Nullable
+    ShardState claimedState() {
+        ShardState last = state;
+        return last != null && (shard.id() == Topology.HOME || last.identity().shardId() == shard.id()) ? last : null;
+    }
+
+    boolean hasEnded(CacheStore.Subscription subscription) {
+        return store instanceof RemoteGroup group && group.hasEnded(subscription);
     }
 
     /** Returns the store; null until the first connection has succeeded. */
@@ -98,7 +131,9 @@ public final class ShardConnection implements AutoCloseable {
     private void read(CompletableFuture<@Nullable ShardState> result) {
         ShardState read = null;
         try {
-            read = connected().shardState();
+            CacheStore group = connected();
+            read = identified(group.shardState());
+            store = group;
             state = read;
             failure = null;
         } catch (StoreException e) {
@@ -115,6 +150,38 @@ public final class ShardConnection implements AutoCloseable {
         }
     }
 
+    /** Rejects the state of a group that neither is this shard nor can be fenced as it. */
+    private ShardState identified(ShardState read) {
+        ShardIdentity found = read.identity();
+        if (shard.id() == Topology.HOME || found.shardId() == ShardIdentity.UNCLAIMED) {
+            return read;
+        }
+        ShardIdentity cluster = home;
+        Topology.Shard other = cluster.topology().shard(found.shardId());
+        String owner;
+        if (found.homeId() != cluster.homeId()) {
+            owner = "another cluster";
+        } else if (found.shardId() == shard.id() || (other == null && found.shardId() < shard.id())) {
+            return read;
+        } else {
+            owner = other == null ? "another shard" : "the shard '" + other.name() + "'";
+        }
+        state = null;
+        if (store != null) {
+            groupChanged = true;
+        }
+        throw new StoreUnavailableException("the servers at its addresses " + shard.servers() + " belong to " + owner);
+    }
+
+    private void onGroupReplaced() {
+        groupChanged = true;
+        try {
+            executor.execute(onState);
+        } catch (RejectedExecutionException e) {
+            // the store is closing
+        }
+    }
+
     private synchronized void startQueued() {
         CompletableFuture<@Nullable ShardState> next = queued;
         running = null;
@@ -126,14 +193,17 @@ public final class ShardConnection implements AutoCloseable {
 
     /** Only one refresh runs at a time. */
     private CacheStore connected() {
-        CacheStore known = store;
+        CacheStore known = client;
         if (known != null) {
             return known;
         }
         CacheStore opened = connector.connect(shard);
+        if (opened instanceof RemoteGroup group) {
+            group.pin(this::onGroupReplaced);
+        }
         synchronized (this) {
             if (!closed) {
-                store = opened;
+                client = opened;
                 return opened;
             }
         }
@@ -142,8 +212,9 @@ public final class ShardConnection implements AutoCloseable {
     }
 
     /** Sets the home shard's store, which {@link #close} is never called for. */
-    void adopt(CacheStore home) {
-        store = home;
+    void adopt(CacheStore ofHome) {
+        client = ofHome;
+        store = ofHome;
     }
 
     @Override
@@ -151,7 +222,7 @@ public final class ShardConnection implements AutoCloseable {
         synchronized (this) {
             closed = true;
         }
-        CacheStore open = store;
+        CacheStore open = client;
         if (open != null) {
             open.close();
         }

@@ -10,6 +10,7 @@ import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -42,13 +43,14 @@ public final class ShardDirectory implements AutoCloseable {
     private volatile List<ShardConnection> connections;
 
     // Guarded by this.
-    private long homeId;
+    private ShardIdentity followed = ShardIdentity.NONE;
     private boolean closed;
 
     /** @param homeStore is not closed with the directory */
     public ShardDirectory(CacheStore homeStore, ShardConnector connector) {
         this.connector = connector;
-        home = new ShardConnection(Topology.INITIAL.shards().get(0), connector, executor, this::homeRefreshed);
+        home = new ShardConnection(
+                Topology.INITIAL.shards().get(0), ShardIdentity.NONE, connector, executor, this::refreshed);
         home.adopt(homeStore);
         connections = List.of(home);
     }
@@ -75,43 +77,39 @@ public final class ShardDirectory implements AutoCloseable {
         return () -> listeners.remove(listener);
     }
 
-    private void notifyListeners() {
+    private void refreshed() {
+        follow().forEach(this::closeWhenIdle);
         listeners.forEach(Runnable::run);
     }
 
-    private void homeRefreshed() {
+    /** Adapts the connections to the home shard's last state; returns those that it has dropped. */
+    private synchronized List<ShardConnection> follow() {
         ShardState state = home.state();
-        if (state != null) {
-            follow(state.identity());
+        if (closed || state == null) {
+            return List.of();
         }
-        notifyListeners();
-    }
-
-    private void follow(ShardIdentity identity) {
-        List<ShardConnection> gone;
-        synchronized (this) {
-            if (closed) {
-                return;
+        ShardIdentity identity = state.identity();
+        boolean isSameHome = identity.homeId() == followed.homeId();
+        List<ShardConnection> gone = new ArrayList<>(connections.subList(1, connections.size()));
+        List<ShardConnection> next = new ArrayList<>(List.of(home));
+        for (Topology.Shard shard : identity.topology().shards()) {
+            if (shard.id() == Topology.HOME || shard.state() == Topology.State.LOST) {
+                continue;
             }
-            gone = new ArrayList<>(connections.subList(1, connections.size()));
-            List<ShardConnection> next = new ArrayList<>(List.of(home));
-            for (Topology.Shard shard : identity.topology().shards()) {
-                if (shard.id() == Topology.HOME || shard.state() == Topology.State.LOST) {
-                    continue;
-                }
-                ShardConnection connection = identity.homeId() == homeId ? find(shard.id()) : null;
-                if (connection == null) {
-                    connection = new ShardConnection(shard, connector, executor, this::notifyListeners);
-                    var unused = connection.refresh();
-                }
-                connection.update(shard);
-                gone.remove(connection);
-                next.add(connection);
+            ShardConnection connection = isSameHome ? find(shard.id()) : null;
+            if (connection == null
+                    || connection.isOutdated(shard)
+                    || Collections.disjoint(shard.servers(), connection.shard().servers())) {
+                connection = new ShardConnection(shard, identity, connector, executor, this::refreshed);
+                var unused = connection.refresh();
             }
-            homeId = identity.homeId();
-            connections = next.equals(connections) ? connections : List.copyOf(next);
+            connection.update(shard, identity);
+            gone.remove(connection);
+            next.add(connection);
         }
-        gone.forEach(this::closeWhenIdle);
+        followed = identity;
+        connections = next.equals(connections) ? connections : List.copyOf(next);
+        return gone;
     }
 
     /** Closing fails the calls in flight with an unknown outcome, so they get time to learn that their slots have moved. */

@@ -125,7 +125,7 @@ final class SlotRouter {
         List<Claim> now = new ArrayList<>();
         List<ShardConnection> connections = directory.connections();
         for (ShardConnection connection : connections) {
-            ShardState state = connection.state();
+            ShardState state = connection.claimedState();
             Partition partition = state == null || destroyed ? null : state.partition(partitionId());
             if (partition != null) {
                 now.add(new Claim(connection, partition.owned(), partition.lastGain()));
