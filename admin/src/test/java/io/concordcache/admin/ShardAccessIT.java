@@ -15,6 +15,7 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.SlotSet;
@@ -251,6 +252,7 @@ class ShardAccessIT {
                 new ShardCommand.Report(""),
                 new ShardCommand.Fence(1, 1, 1),
                 new ShardCommand.Leave(1),
+                new RecoveryStep.Suspend(),
                 new ShardCommand.Define(1, new CacheInfo(partition, CacheDefinition.named("pages")), 1, 1),
                 new ShardCommand.Freeze(1, partition, 1, SlotSet.ALL, 1, 1),
                 new ShardCommand.Import(1, partition, 0, SlotSet.ALL, 0, new SlotChunk(List.of(), List.of())),

@@ -9,12 +9,9 @@ import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
-import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
-import io.concordcache.raft.wire.Request;
-import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -70,10 +67,9 @@ public final class AdminClient implements AutoCloseable {
 
     /** Returns the shard state of that server's Raft group. Needs a quorum, and a release that supports shards. */
     public ShardState shardState() {
-        if (server.send(new Request.Shard(), operationTimeout) instanceof Response.Shard shard) {
-            return shard.state();
-        }
-        throw new StoreUnavailableException("a member sent an unexpected response");
+        return new ShardStateReader()
+                .read(request -> server.send(request, operationTimeout))
+                .state();
     }
 
     @Override

@@ -9,11 +9,13 @@ import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -120,8 +122,14 @@ final class ClientAdmin implements ClusterAdmin {
         change(new Request.Snapshot(id == null ? "" : id));
     }
 
+    List<String> changeShards(ShardChange change) {
+        return change(new Request.ChangeShards(change)) instanceof Response.ShardEffects checked
+                ? checked.effects()
+                : List.of();
+    }
+
     /** Sends the request only once: without a response, the operator must check whether the change took effect. */
-    private void change(Request request) {
+    private Response change(Request request) {
         Member asked = servers.current();
         try {
             Response response = channels.call(asked, request, ADMIN_TIMEOUT)
@@ -130,6 +138,7 @@ final class ClientAdmin implements ClusterAdmin {
             if (failure != null) {
                 throw failure;
             }
+            return response;
         } catch (ExecutionException | TimeoutException e) {
             servers.failOver(asked);
             throw e.getCause() instanceof NotSentException

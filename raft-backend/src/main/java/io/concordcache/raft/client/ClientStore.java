@@ -41,6 +41,7 @@ import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RemoteGroup;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
@@ -79,7 +80,7 @@ import org.jspecify.annotations.Nullable;
  * The store of a client of a remote cluster. Writes go to the leader under the client's own session, through another
  * member if the leader is unreachable. Reads and change streams use one member, and fail over to another.
  */
-public final class ClientStore implements CacheStore, RemoteGroup {
+public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.Handler {
 
     /** How many chunks of a backup may be in flight. */
     private static final int AHEAD = 8;
@@ -121,7 +122,8 @@ public final class ClientStore implements CacheStore, RemoteGroup {
     /** Includes the counters of this client's shards, also of removed ones, so that the totals never decrease. */
     private final List<ClientCounters> allCounters = new CopyOnWriteArrayList<>(List.of(counters));
 
-    private final ClusterAdmin admin;
+    private final ClientAdmin admin;
+    private final ShardStateReader shardStates = new ShardStateReader();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final LifecycleLogger log = new LifecycleLogger(System::nanoTime);
 
@@ -586,20 +588,23 @@ public final class ClientStore implements CacheStore, RemoteGroup {
     public ShardState shardState() {
         long generation = servers.logGeneration();
         long seen = reads.seenIndex();
-        if (servers.read(new Request.Shard(), ReadLevel.LINEARIZABLE, operationTimeout())
-                instanceof Response.Shard shard) {
-            if (shard.index() < seen) {
-                servers.onRollback(generation);
-            }
-            // A session read must not see this shard before it had the slots that the caller now routes to it.
-            reads.recordIndex(shard.index());
-            reads.clock().observed(shard.state().nowMillis());
-            if (shard.state().level() >= FeatureLevel.GUARDED_LOADS) {
-                reads.recordLoadStamp(shard.state().stamp());
-            }
-            return shard.state();
+        Response.Shard shard =
+                shardStates.read(request -> servers.read(request, ReadLevel.LINEARIZABLE, operationTimeout()));
+        if (shard.index() < seen) {
+            servers.onRollback(generation);
         }
-        throw new StoreUnavailableException("not read: a member sent an unexpected response");
+        // A session read must not see this shard before it had the slots that the caller now routes to it.
+        reads.recordIndex(shard.index());
+        reads.clock().observed(shard.state().nowMillis());
+        if (shard.state().level() >= FeatureLevel.GUARDED_LOADS) {
+            reads.recordLoadStamp(shard.state().stamp());
+        }
+        return shard.state();
+    }
+
+    @Override
+    public List<String> changeShards(ShardChange change) {
+        return admin.changeShards(change);
     }
 
     @Override

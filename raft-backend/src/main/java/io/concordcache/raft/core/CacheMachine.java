@@ -197,12 +197,26 @@ public final class CacheMachine {
         }
 
         @Override
+        public void shardRecovery(ShardRecoveryState recovery) {
+            state.shards().recovery().set(recovery);
+        }
+
+        @Override
+        public void writeTimes(long partitionId, Bytes times) {
+            existingPartition(partitionId).useWriteTimes(SlotWriteTimes.of(times));
+        }
+
+        @Override
         public void staged(long partitionId, SlotChunk chunk) {
+            existingPartition(partitionId).addStaged(chunk);
+        }
+
+        private PartitionData existingPartition(long partitionId) {
             PartitionData partition = state.shards().data(partitionId);
             if (partition == null) {
                 throw new IllegalStateException("snapshot refers to an undefined partition: " + partitionId);
             }
-            partition.addStaged(chunk);
+            return partition;
         }
 
         @Override

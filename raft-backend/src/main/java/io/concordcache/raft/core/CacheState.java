@@ -234,6 +234,10 @@ public final class CacheState {
         timesAmended = before + 1;
     }
 
+    boolean hasName(String name) {
+        return names.containsKey(name);
+    }
+
     public boolean exists(long cacheId) {
         return caches.containsKey(cacheId);
     }

@@ -100,7 +100,7 @@ public sealed interface Command {
         @Override
         public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
             CacheData cache = state.data(cacheId);
-            if (state.shards().refusesWrite(cacheId, key, stamp)) {
+            if (!state.shards().admit(this, stamp)) {
                 return List.of(Outcome.MOVED);
             }
             return List.of(cache == null ? Outcome.NO_CACHE : cache.write(this, stamp, changes));
@@ -170,9 +170,8 @@ public sealed interface Command {
                 }
             }
             return writes.stream()
-                    .map(write -> state.shards().refusesWrite(cacheId, write.key(), stamp)
-                            ? Outcome.MOVED
-                            : cache.write(write, stamp, changes))
+                    .map(write ->
+                            state.shards().admit(write, stamp) ? cache.write(write, stamp, changes) : Outcome.MOVED)
                     .toList();
         }
 
@@ -242,7 +241,11 @@ public sealed interface Command {
             return List.of(
                     partition == null
                             ? fenced
-                            : new Outcome(fenced.status(), 0, partition.owned().toBytes(), stamp));
+                            : new Outcome(
+                                    fenced.status(),
+                                    0,
+                                    state.shards().served(cacheId).toBytes(),
+                                    stamp));
         }
 
         /** Reported as a change so that a later miss on any node has a later timestamp. */
@@ -603,7 +606,7 @@ public sealed interface Command {
     record Sharding(ShardCommand step) implements Command {
         @Override
         public int level() {
-            return FeatureLevel.PARTITIONED_CACHES;
+            return step instanceof RecoveryStep ? FeatureLevel.SHARD_RECOVERY : FeatureLevel.PARTITIONED_CACHES;
         }
 
         @Override

@@ -27,6 +27,9 @@ public final class FeatureLevel {
     /** Adds {@link Mutation.Extend}. */
     public static final int DEFERRED_ACCESS = 3;
 
+    /** Adds the {@link RecoveryStep}s and their snapshot records. */
+    public static final int SHARD_RECOVERY = 3;
+
     /** The highest level that this release supports. */
     public static final int LATEST = ANNOTATION_LOCKS;
 
@@ -36,9 +39,11 @@ public final class FeatureLevel {
     public static List<String> disabledAt(int level) {
         String locks = "soft locks for cache annotations";
         String access = "batched access expiry";
+        String recovery = "shard recovery";
         if (level < GUARDED_LOADS) {
-            return List.of("guarded loads", "TTL changes of Hibernate regions", "partitioned caches", locks, access);
+            return List.of(
+                    "guarded loads", "TTL changes of Hibernate regions", "partitioned caches", locks, access, recovery);
         }
-        return level < ANNOTATION_LOCKS ? List.of(locks, access) : List.of();
+        return level < ANNOTATION_LOCKS ? List.of(locks, access, recovery) : List.of();
     }
 }

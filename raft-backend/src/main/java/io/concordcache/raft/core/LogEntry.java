@@ -6,7 +6,7 @@ import java.util.List;
  * One entry of the replicated log: commands of one client, applied together and in order.
  *
  * @param leaderMillis the leader's wall clock when it accepted the entry, in milliseconds since the epoch
- * @param client the session; {@link ClientId#NONE} for an entry that only registers
+ * @param client the session; {@link ClientId#NONE} for an entry that only registers or suspends
  * @param sequence the entry's number in the session, from 1; a retry keeps its number and is applied once. 0 for
  *     {@link ClientId#NONE}, whose entries are not deduplicated
  * @param acknowledged the client has received the outcomes of all its entries up to this number and will not retry them
@@ -24,7 +24,9 @@ public record LogEntry(long leaderMillis, ClientId client, long sequence, long a
         }
         commands = List.copyOf(commands);
         for (Command command : commands) {
-            if (command instanceof Command.Register != registers) {
+            boolean suspends =
+                    command instanceof Command.Sharding sharding && sharding.step() instanceof RecoveryStep.Suspend;
+            if (command instanceof Command.Register != registers && !suspends) {
                 throw new IllegalArgumentException(
                         "Register is the only command allowed without a session, and is not allowed in one: "
                                 + command.getClass().getSimpleName());
@@ -35,6 +37,11 @@ public record LogEntry(long leaderMillis, ClientId client, long sequence, long a
     /** Returns an entry that opens a session. */
     public static LogEntry registration(long leaderMillis) {
         return new LogEntry(leaderMillis, ClientId.NONE, 0, 0, List.of(new Command.Register()));
+    }
+
+    /** Returns an entry that suspends a shard. */
+    public static LogEntry suspension() {
+        return new LogEntry(0, ClientId.NONE, 0, 0, List.of(new Command.Sharding(new RecoveryStep.Suspend())));
     }
 
     /** Returns a copy with the given leader time. */

@@ -26,6 +26,9 @@ final class PartitionData {
     private final List<SlotChunk> staged = new ArrayList<>();
     private volatile Partition partition;
 
+    /** Null before the first write of an enrolled shard. */
+    private @Nullable SlotWriteTimes writeTimes;
+
     PartitionData(CacheState state, CacheInfo info, Partition partition) {
         this.state = state;
         this.info = info;
@@ -72,6 +75,29 @@ final class PartitionData {
         if (!share.equals(state.cache(info.id()))) {
             state.redefine(share);
         }
+    }
+
+    @Nullable
+    Bytes writeTimes() {
+        return writeTimes == null ? null : writeTimes.toBytes();
+    }
+
+    SlotWriteTimes useWriteTimes(SlotWriteTimes times) {
+        state.footprint().add(Footprint.Counter.CACHES, writeTimes == null ? SlotWriteTimes.HEAP_BYTES : 0);
+        writeTimes = times;
+        return times;
+    }
+
+    void recordWrite(int slot, long stamp) {
+        if (state.shards().registry().isEnrolled()) {
+            (writeTimes == null ? useWriteTimes(new SlotWriteTimes()) : writeTimes).record(slot, stamp);
+        }
+    }
+
+    /** Called when the partition is destroyed. */
+    void free() {
+        discardStaged();
+        state.footprint().add(Footprint.Counter.CACHES, writeTimes == null ? 0 : -SlotWriteTimes.HEAP_BYTES);
     }
 
     void thaw() {
@@ -186,7 +212,7 @@ final class PartitionData {
         state.footprint().add(Footprint.Counter.PINNED, chunk.heapBytes(state.footprint(), false));
     }
 
-    void discardStaged() {
+    private void discardStaged() {
         Footprint footprint = state.footprint();
         staged.forEach(chunk -> footprint.add(Footprint.Counter.PINNED, -chunk.heapBytes(footprint, false)));
         staged.clear();
@@ -275,9 +301,28 @@ final class PartitionData {
         return HELD;
     }
 
+    Outcome discard(SlotSet slots, long stamp, List<Change> changes) {
+        Partition.Incoming move = partition.incoming();
+        if (move != null) {
+            SlotSet kept = move.slots().minus(slots);
+            List<SlotChunk> chunks = staged();
+            discardStaged();
+            chunks.forEach(chunk -> addStaged(chunk.only(kept)));
+            update(partition.withIncoming(new Partition.Incoming(move.move(), move.source(), kept)));
+        }
+        update(partition.losing(slots, stamp));
+        removeSlots(slots, stamp, changes);
+        changes.add(marker(Change.Kind.SLOTS_CLEARED, stamp));
+        return HELD;
+    }
+
     Outcome clear(SlotSet asked, long stamp, List<Change> changes) {
+        if (state.shards().isSuspended()) {
+            return held(SlotSet.NONE, stamp);
+        }
         thaw(); // the target may have staged entries that this removes
         SlotSet slots = asked.intersection(partition.owned());
+        state.shards().recordWrites(info.id(), slots, stamp);
         if (slots.equals(partition.owned())) {
             state.clear(info.id(), stamp, changes);
         } else {

@@ -9,7 +9,21 @@ import java.util.List;
  * no delayed step of an earlier round will change it. Steps are idempotent within their epoch, except {@link BeginRound} and
  * {@link Freeze}, which rely on the session's deduplication: a second freeze would hide the writes since a thaw.
  */
-public sealed interface ShardCommand {
+public sealed interface ShardCommand
+        permits RecoveryStep,
+                ShardCommand.SetTopology,
+                ShardCommand.BeginRound,
+                ShardCommand.Report,
+                ShardCommand.Fence,
+                ShardCommand.Leave,
+                ShardCommand.Define,
+                ShardCommand.Freeze,
+                ShardCommand.Import,
+                ShardCommand.Release,
+                ShardCommand.Activate,
+                ShardCommand.EndMove,
+                ShardCommand.Repair,
+                ShardCommand.ClearSlots {
     /** Applies this step. Called by the state machine. */
     Outcome applyTo(ShardLedger ledger, long stamp, List<Change> changes);
 

@@ -6,7 +6,7 @@ package io.concordcache.raft.core;
  * @param homeId identifies the home shard's log; 0 if this group was never part of a sharded cluster
  * @param shardId the id in the topology, or {@link #UNCLAIMED}
  * @param epoch the newest coordinator round that has fenced this shard; commands of all other rounds are refused
- * @param topology meaningful on the home shard only
+ * @param topology on an added shard, the copy of its last {@link RecoveryStep.Enroll}
  * @param problem why the coordinator cannot make progress, on the home shard; empty if it can
  */
 public record ShardIdentity(long homeId, long shardId, long epoch, Topology topology, String problem) {

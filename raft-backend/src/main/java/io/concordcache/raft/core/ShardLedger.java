@@ -17,11 +17,32 @@ public final class ShardLedger {
     static final Outcome FAILED = new Outcome(Outcome.Status.FAILED, 0, null, 0);
 
     private final CacheState state;
+    private final ShardRecovery recovery;
     private final Map<Long, PartitionData> partitions = new ConcurrentSkipListMap<>();
     private volatile ShardIdentity identity = ShardIdentity.NONE;
 
     ShardLedger(CacheState state) {
         this.state = state;
+        this.recovery = new ShardRecovery(state);
+    }
+
+    ShardRecovery recovery() {
+        return recovery;
+    }
+
+    public ShardRegistry registry() {
+        return recovery.current().registry();
+    }
+
+    /** Returns whether this shard serves no slot, because its log may have been rolled back. */
+    public boolean isSuspended() {
+        return recovery.current().suspension() != 0;
+    }
+
+    /** Returns the owned slots of a partition, unless this shard is suspended. */
+    public SlotSet served(long partitionId) {
+        Partition partition = isSuspended() ? null : partition(partitionId);
+        return partition == null ? SlotSet.NONE : partition.owned();
     }
 
     public ShardIdentity identity() {
@@ -56,10 +77,17 @@ public final class ShardLedger {
 
     /** Returns the state for routers and the coordinator, with the caller's estimate of the clock. */
     public ShardState describe(long nowMillis) {
+        return describe(nowMillis, ShardGroup.UNKNOWN, 0);
+    }
+
+    /** As {@link #describe(long)}, with the {@link ShardState.Details} that only a member knows. */
+    public ShardState describe(long nowMillis, ShardGroup group, long clockLeadMillis) {
         List<ShardState.PartitionState> all = new ArrayList<>();
         partitions.forEach((id, data) ->
                 all.add(new ShardState.PartitionState(data.info(), data.partition(), state.size(id), state.bytes(id))));
-        return new ShardState(identity, all, state.level(), state.count(), state.lastStamp(), nowMillis);
+        ShardRecoveryState now = recovery.current();
+        ShardState.Details details = new ShardState.Details(now.registry(), now.suspension(), group, clockLeadMillis);
+        return new ShardState(identity, all, state.level(), state.count(), state.lastStamp(), nowMillis, details);
     }
 
     /**
@@ -81,7 +109,34 @@ public final class ShardLedger {
             return false;
         }
         Partition partition = partition(cacheId);
-        return partition == null || !partition.acceptsWrite(key, stamp);
+        return partition == null || isSuspended() || !partition.acceptsWrite(key, stamp);
+    }
+
+    /** Returns false if this shard {@link #refusesWrite refuses} the write; otherwise records its time. */
+    boolean admit(Command.Write write, long stamp) {
+        if (refusesWrite(write.cacheId(), write.key(), stamp)) {
+            return false;
+        }
+        if (write.then() instanceof Mutation.Put || write.then() instanceof Mutation.Remove) {
+            recordWrite(write.cacheId(), write.key(), stamp);
+        }
+        return true;
+    }
+
+    void recordWrite(long cacheId, Bytes key, long stamp) {
+        PartitionData data = Partition.isPartitionId(cacheId) ? partitions.get(cacheId) : null;
+        if (data != null) {
+            data.recordWrite(SlotSet.slotOf(key), stamp);
+        }
+    }
+
+    void recordWrites(long cacheId, SlotSet slots, long stamp) {
+        PartitionData data = partitions.get(cacheId);
+        if (data != null) {
+            for (int slot : slots.toArray()) {
+                data.recordWrite(slot, stamp);
+            }
+        }
     }
 
     Collection<PartitionData> all() {
@@ -117,7 +172,8 @@ public final class ShardLedger {
     void destroyed(long partitionId) {
         PartitionData data = partitions.remove(partitionId);
         if (data != null) {
-            data.discardStaged();
+            data.free();
+            recovery.cacheDestroyed(partitionId);
         }
     }
 
@@ -126,6 +182,7 @@ public final class ShardLedger {
         if (now.isDataShard() || next.version() != now.topology().version() + 1) {
             return FAILED;
         }
+        recovery.topologyChanged(now.topology(), next);
         identity = now.shardId() == Topology.HOME
                 ? new ShardIdentity(now.homeId(), Topology.HOME, now.epoch(), next, "")
                 : new ShardIdentity(stamp, Topology.HOME, 0, next, "");
@@ -166,11 +223,15 @@ public final class ShardLedger {
         if (!(isClaimed || isFree || isAddedAgain) || (isSameCluster && fence.epoch() <= now.epoch())) {
             return FAILED;
         }
-        enter(new ShardIdentity(fence.homeId(), fence.shardId(), fence.epoch(), Topology.INITIAL, ""));
+        if (!isClaimed) {
+            recovery.set(ShardRecoveryState.NONE);
+        }
+        enter(new ShardIdentity(
+                fence.homeId(), fence.shardId(), fence.epoch(), isClaimed ? now.topology() : Topology.INITIAL, ""));
         return HELD;
     }
 
-    private void enter(ShardIdentity next) {
+    void enter(ShardIdentity next) {
         identity = next;
         partitions.values().forEach(PartitionData::thaw);
     }
@@ -181,6 +242,7 @@ public final class ShardLedger {
             return FAILED;
         }
         List.copyOf(partitions.keySet()).forEach(id -> state.destroy(id, stamp, changes));
+        recovery.set(ShardRecoveryState.NONE);
         identity = new ShardIdentity(now.homeId(), ShardIdentity.UNCLAIMED, epoch, Topology.INITIAL, "");
         return HELD;
     }
@@ -197,20 +259,22 @@ public final class ShardLedger {
         }
         PartitionData known = partitions.get(define.info().id());
         if (known == null) {
-            state.restore(define.info());
-            // Counts as a loss, because a deleted partition of this id may have owned slots when a read began.
-            add(
-                    define.info(),
-                    new Partition(SlotSet.NONE, null, null, define.maxEntries(), define.maxBytes(), 0, stamp));
+            addVacant(define, stamp);
         } else {
             known.setBounds(define.maxEntries(), define.maxBytes());
         }
         return HELD;
     }
 
-    /** Applies a coordinator's step to a partition, unless it is from another round. */
+    void addVacant(ShardCommand.Define define, long stamp) {
+        state.restore(define.info());
+        // Counts as a loss, because a deleted partition of this id may have owned slots when a read began.
+        add(define.info(), new Partition(SlotSet.NONE, null, null, define.maxEntries(), define.maxBytes(), 0, stamp));
+    }
+
+    /** Applies a coordinator's step to a partition, unless it is from another round or this shard is suspended. */
     Outcome step(long epoch, long partitionId, Function<PartitionData, Outcome> step) {
-        return identity.shardId() == ShardIdentity.UNCLAIMED || identity.epoch() != epoch
+        return identity.shardId() == ShardIdentity.UNCLAIMED || identity.epoch() != epoch || isSuspended()
                 ? FAILED
                 : step(partitionId, step);
     }

@@ -18,9 +18,48 @@ public record ShardState(
         int level,
         int ordinaryCaches,
         long stamp,
-        long nowMillis) {
+        long nowMillis,
+        Details details) {
     public ShardState {
         partitions = List.copyOf(partitions);
+    }
+
+    /** Creates a state as release 0.3.0 reports it. */
+    public ShardState(
+            ShardIdentity identity,
+            List<PartitionState> partitions,
+            int level,
+            int ordinaryCaches,
+            long stamp,
+            long nowMillis) {
+        this(identity, partitions, level, ordinaryCaches, stamp, nowMillis, Details.NONE);
+    }
+
+    /**
+     * What release 0.3.0 does not report.
+     *
+     * @param suspension see {@link ShardRecoveryState}
+     * @param clockLeadMillis how far the group's clock, which never goes back, is ahead of the member's system clock
+     */
+    public record Details(ShardRegistry registry, long suspension, ShardGroup group, long clockLeadMillis) {
+        public static final Details NONE = new Details(ShardRegistry.NONE, 0, ShardGroup.UNKNOWN, 0);
+    }
+
+    public ShardState withDetails(Details next) {
+        return new ShardState(identity, partitions, level, ordinaryCaches, stamp, nowMillis, next);
+    }
+
+    /** Returns whether the shard serves none of its slots until the other shards have confirmed them. */
+    public boolean isSuspended() {
+        return details.suspension != 0;
+    }
+
+    public ShardRegistry registry() {
+        return details.registry;
+    }
+
+    public ShardGroup group() {
+        return details.group;
     }
 
     /**

@@ -21,4 +21,10 @@ public record SlotChunk(List<KeyedEntry> entries, List<KeyLock> locks) {
                 .mapToLong(each -> costs.entryBytes(each.key, each.entry, bounded))
                 .sum();
     }
+
+    SlotChunk only(SlotSet slots) {
+        return new SlotChunk(
+                entries.stream().filter(each -> slots.containsKey(each.key)).toList(),
+                locks.stream().filter(each -> slots.containsKey(each.key)).toList());
+    }
 }

@@ -169,6 +169,7 @@ final class SoftLocks {
             if (!lock.caches.contains(update.cacheId()) && lock.slots.add(new Slot(update.cacheId(), key))) {
                 cache.validator().hold(key);
             }
+            state.shards().recordWrite(update.cacheId(), key, stamp);
             removed += cache.removeUnderSoftLock(key, stamp, changes) ? 1 : 0;
         }
         return applied(update.cacheId(), writable, removed, stamp);
@@ -183,11 +184,13 @@ final class SoftLocks {
         int stored = 0;
         for (Command.Write write : update.writes()) {
             if (writable.containsKey(write.key()) && !(write.then() instanceof Mutation.Touch)) {
+                state.shards().recordWrite(update.cacheId(), write.key(), stamp);
                 stored += cache.writeOrRemove(write, stamp, changes) ? 1 : 0;
             }
         }
         unlock(new Command.SoftUnlock(update.id(), List.of(), List.of()), stamp, changes);
         if (update.wholeCache()) {
+            state.shards().recordWrites(update.cacheId(), writable, stamp);
             cache.fenceLoads(List.of(), stamp); // in case the lock has expired
         }
         return applied(update.cacheId(), writable, stored, stamp);
@@ -195,7 +198,9 @@ final class SoftLocks {
 
     private SlotSet writableSlots(long cacheId, long stamp) {
         Partition partition = state.shards().partition(cacheId);
-        return partition == null ? SlotSet.ALL : partition.writableAt(stamp);
+        return partition == null
+                ? SlotSet.ALL
+                : partition.writableAt(stamp).intersection(state.shards().served(cacheId));
     }
 
     private static Outcome applied(long cacheId, SlotSet writable, int count, long stamp) {

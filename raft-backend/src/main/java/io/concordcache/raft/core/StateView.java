@@ -44,10 +44,16 @@ public final class StateView implements AutoCloseable {
         /** Called before the caches, unless the group was never part of a sharded cluster. */
         default void shard(ShardIdentity identity) throws X {}
 
+        /** Called before the caches, unless it is empty. */
+        default void shardRecovery(ShardRecoveryState recovery) throws X {}
+
         void cache(CacheInfo info) throws X;
 
         /** Follows {@link #cache} if that is a partition. */
         default void partition(long partitionId, Partition partition) throws X {}
+
+        /** Receives the {@link SlotWriteTimes} of a partition, if it has any. */
+        default void writeTimes(long partitionId, Bytes times) throws X {}
 
         /** Receives the chunks that an incoming move has staged, in order. */
         default void staged(long partitionId, SlotChunk chunk) throws X {}
@@ -80,10 +86,14 @@ public final class StateView implements AutoCloseable {
         }
     }
 
-    private record PartitionView(Partition partition, List<SlotChunk> staged) {}
+    private record PartitionView(
+            Partition partition,
+            List<SlotChunk> staged,
+            @Nullable Bytes writeTimes) {}
 
     private final CacheState state;
     private final ShardIdentity identity;
+    private final ShardRecoveryState recovery;
     private final Map<Long, PartitionView> partitions = new TreeMap<>();
     private final AtomicLong retainedBytes = new AtomicLong();
     /** Why this view can no longer be visited; null while it is open. */
@@ -108,9 +118,11 @@ public final class StateView implements AutoCloseable {
         lastStamp = state.lastStamp();
         level = state.level();
         identity = state.shards().identity();
+        recovery = state.shards().recovery().current();
         state.shards()
                 .all()
-                .forEach(data -> partitions.put(data.info().id(), new PartitionView(data.partition(), data.staged())));
+                .forEach(data -> partitions.put(
+                        data.info().id(), new PartitionView(data.partition(), data.staged(), data.writeTimes())));
         historyFloor = state.history().floor();
         history = state.history().view();
         state.sessions().forEach((client, session) -> sessions.put(client, session.copy()));
@@ -195,6 +207,9 @@ public final class StateView implements AutoCloseable {
         if (!identity.equals(ShardIdentity.NONE)) {
             visitor.shard(identity);
         }
+        if (!recovery.equals(ShardRecoveryState.NONE)) {
+            visitor.shardRecovery(recovery);
+        }
         for (Iterator<CacheView> each = caches.iterator(); each.hasNext(); ) {
             CacheView cache = each.next();
             CacheInfo info = cache.data().info();
@@ -202,6 +217,9 @@ public final class StateView implements AutoCloseable {
             PartitionView partition = partitions.get(info.id());
             if (partition != null) {
                 visitor.partition(info.id(), partition.partition());
+                if (partition.writeTimes() != null) {
+                    visitor.writeTimes(info.id(), partition.writeTimes());
+                }
                 for (SlotChunk chunk : partition.staged()) {
                     visitor.staged(info.id(), chunk);
                 }

@@ -12,6 +12,7 @@ import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Footprint;
+import io.concordcache.raft.core.ShardGroup;
 import io.concordcache.raft.member.admin.FeatureLevelReconciler;
 import io.concordcache.raft.member.admin.FeatureLevelUpgrader;
 import io.concordcache.raft.member.admin.GracefulShutdown;
@@ -36,6 +37,7 @@ import io.concordcache.raft.member.replica.MemberMeters;
 import io.concordcache.raft.member.replica.MemberSnapshots;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.member.replica.ReplicaSupervisor;
+import io.concordcache.raft.member.replica.RollbackGuard;
 import io.concordcache.raft.member.replica.StateExport;
 import io.concordcache.raft.member.replica.StoreDirectory;
 import io.concordcache.raft.member.replica.StoreRegistrations;
@@ -47,6 +49,7 @@ import io.concordcache.raft.member.rpc.PeerHandler;
 import io.concordcache.raft.member.rpc.ReadHandler;
 import io.concordcache.raft.member.rpc.RegionReportHandler;
 import io.concordcache.raft.member.rpc.RequestAuthorizer;
+import io.concordcache.raft.member.rpc.ShardChangeHandler;
 import io.concordcache.raft.member.rpc.StreamHandler;
 import io.concordcache.raft.membership.LogPosition;
 import io.concordcache.raft.membership.MemberContext;
@@ -75,6 +78,7 @@ import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
+import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.io.IOException;
@@ -209,7 +213,13 @@ final class MemberComponents {
                 this::onDataGrowth,
                 registrations.memory());
         writer = new LogWriter(
-                cluster, replica::stateMachine, replica::memberOrNull, forwarding, observers, traces, admission);
+                cluster,
+                replica::stateMachine,
+                replica::memberOrNull,
+                forwarding,
+                observers,
+                traces,
+                cluster == null ? admission : new RollbackGuard(replica, admission));
         commit = groupCommit(registrations.breaker());
         backgroundCommit = groupCommit(CircuitBreaker.disabled());
         writes = new WritePipeline(commit, settings.limits(), settings.operationTimeout(), observers);
@@ -232,7 +242,7 @@ final class MemberComponents {
                 clients);
         consistency =
                 new ReadConsistency(settings, replica, leases::requestIfDue, barrier, clock, writes, registrations);
-        reads = new ReplicaReader(consistency, replica, evictor, cluster == null);
+        reads = new ReplicaReader(consistency, replica, evictor, cluster == null, this::shardGroup);
         changeStreams = new ChangeStreams(subscriptions, replica, consistency, buffers, settings.limits(), scheduler);
         snapshots = new MemberSnapshots(replica, backgroundCommit, groupDirectory());
         copy = new StateExport(writes, replica, directory);
@@ -291,6 +301,7 @@ final class MemberComponents {
                 List.of(
                         peerHandler,
                         (request, caller) -> handleSettingsRequest(request),
+                        new ShardChangeHandler(() -> registrations.shardAdmin().get(), authorizer),
                         new RegionReportHandler(replica, meters, peerHandler),
                         (request, caller) -> request instanceof Request.Activity ? statusReporter.activity() : null,
                         new ReadHandler(replica, consistency, reads, meters, evictor, leases),
@@ -331,6 +342,20 @@ final class MemberComponents {
                 ? replica.members()
                 : Stream.concat(replica.members().stream(), monitor.discovered().stream())
                         .toList();
+    }
+
+    private ShardGroup shardGroup() {
+        ClusterId id = identity == null ? ClusterId.NONE : identity.clusterId();
+        int durability = switch (settings.durability()) {
+            case MEMORY -> 0;
+            case DISK -> 1;
+            case FSYNC -> 2;
+        };
+        return new ShardGroup(
+                id.bootstrap(),
+                id.epoch(),
+                durability,
+                replica.membership().voters().stream().map(Member::address).toList());
     }
 
     private MemoryBudget.DataSize dataSize() {

@@ -10,10 +10,8 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.ShardLedger;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.member.admin.MemberAdmin;
 import io.concordcache.raft.member.admin.SingleNodeAdmin;
 import io.concordcache.raft.member.read.MemberReader;
@@ -34,6 +32,7 @@ import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreObserver;
@@ -172,13 +171,15 @@ public final class MemberStore implements CacheStore {
         return latest().replica.stateMachine();
     }
 
-    /** Returns the local shard state if this member leads a home shard; otherwise null. Does not block. */
+    /** Returns the local shard state if this member is the leader; otherwise null. Does not block. */
     public @Nullable ShardState leadingShardState() {
         MemberComponents now = latest();
-        ShardLedger shards = now.replica.state().shards();
-        return shards.identity().shardId() == Topology.HOME && now.replica.isLeading()
-                ? shards.describe(now.consistency.nowMillis())
-                : null;
+        return now.replica.isLeading() ? now.reads.localShardState() : null;
+    }
+
+    /** Sets the handler of the shard changes that clients request. */
+    public void onShardChange(ShardChange.Handler handler) {
+        registrations.shardAdmin().set(handler);
     }
 
     // CacheStore

@@ -110,6 +110,7 @@ public final class ShardCoordinator implements AutoCloseable {
         try {
             ShardState local = leadingState.get();
             if (local == null
+                    || local.identity().isDataShard()
                     || (local.identity().topology().shards().size() == 1
                             && local.identity().topology().isSettled())) {
                 disconnect();

@@ -8,6 +8,7 @@ import io.concordcache.raft.core.Role;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RegionUse;
+import io.concordcache.raft.store.ShardChange;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -439,8 +440,24 @@ public sealed interface Request {
         }
     }
 
-    /** Requests the group's {@link Response.Shard}. Linearizable. */
-    record Shard() implements Request {
+    /** Asks a server of the home shard to check and make a change. The response is {@link Response.ShardEffects}. */
+    record ChangeShards(ShardChange change) implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.cluster();
+        }
+    }
+
+    /**
+     * Requests the group's {@link Response.Shard}. Linearizable.
+     *
+     * @param wantsDetails whether the state may have details; release 0.3.0 rejects this
+     */
+    record Shard(boolean wantsDetails) implements Request {
+        public Shard() {
+            this(false);
+        }
+
         @Override
         public void needs(Needs needs) {
             needs.anyRole();

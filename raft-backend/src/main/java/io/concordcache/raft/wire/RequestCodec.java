@@ -11,6 +11,7 @@ import static io.concordcache.raft.wire.FieldCodec.writeOptional;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.ShardChange;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +73,9 @@ public final class RequestCodec {
         STATUS_WITH_ACTIVITY,
         PROGRESS,
         CACHES_PROBE,
-        REPORTING_PROBE
+        REPORTING_PROBE,
+        SHARD_WITH_DETAILS,
+        CHANGE_SHARDS
     }
 
     private RequestCodec() {}
@@ -194,8 +197,14 @@ public final class RequestCodec {
         } else if (request instanceof Request.ServerDefinition definition) {
             EnumCodec.write(out, RequestTag.SERVER_DEFINITION);
             out.writeString(definition.cache());
-        } else if (request instanceof Request.Shard) {
-            EnumCodec.write(out, RequestTag.SHARD);
+        } else if (request instanceof Request.Shard shard) {
+            EnumCodec.write(out, shard.wantsDetails() ? RequestTag.SHARD_WITH_DETAILS : RequestTag.SHARD);
+        } else if (request instanceof Request.ChangeShards asked) {
+            EnumCodec.write(out, RequestTag.CHANGE_SHARDS);
+            EnumCodec.write(out, asked.change().kind());
+            out.writeString(asked.change().name());
+            FieldCodec.writeList(out, asked.change().servers(), ByteWriter::writeString);
+            out.writeByte(asked.change().isDryRun() ? 1 : 0);
         } else if (request instanceof Request.Export export) {
             EnumCodec.write(out, RequestTag.EXPORT);
             out.writeLong(export.partitionId());
@@ -315,6 +324,13 @@ public final class RequestCodec {
             case MEMORY -> new Request.Memory();
             case SERVER_DEFINITION -> new Request.ServerDefinition(in.readString());
             case SHARD -> new Request.Shard();
+            case SHARD_WITH_DETAILS -> new Request.Shard(true);
+            case CHANGE_SHARDS ->
+                new Request.ChangeShards(new ShardChange(
+                        EnumCodec.read(in, ShardChange.Kind.values(), "shard change"),
+                        in.readString(),
+                        FieldCodec.readList(in, ByteReader::readString),
+                        in.readByte() != 0));
             case EXPORT ->
                 new Request.Export(in.readLong(), in.readLong(), FieldCodec.readOptional(in, ByteReader::readBytes));
             case RECOVER -> new Request.Recover();

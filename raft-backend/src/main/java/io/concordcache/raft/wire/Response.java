@@ -343,6 +343,13 @@ public sealed interface Response {
     /** The definition that the responding member's settings give a cache. */
     record ServerDefinition(CacheDefinition definition) implements Response {}
 
+    /** What a change of the shards moves, loses or risks. */
+    record ShardEffects(List<String> effects) implements Response {
+        public ShardEffects {
+            effects = List.copyOf(effects);
+        }
+    }
+
     /** A group's partitions, as of this log index or later. */
     record Shard(ShardState state, long index) implements Response {}
 

@@ -14,6 +14,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.ClusterStatus;
@@ -73,7 +74,9 @@ public final class ResponseCodec {
         APPENDED_AND_READ,
         ACTIVITY,
         STATUS_WITH_ACTIVITY,
-        EVICTED
+        EVICTED,
+        SHARD_WITH_DETAILS,
+        SHARD_EFFECTS
     }
 
     private ResponseCodec() {}
@@ -225,9 +228,16 @@ public final class ResponseCodec {
             EnumCodec.write(out, ResponseTag.SERVER_DEFINITION);
             CommandCodec.writeDefinition(out, server.definition());
         } else if (response instanceof Response.Shard shard) {
-            EnumCodec.write(out, ResponseTag.SHARD);
+            boolean hasDetails = !shard.state().details().equals(ShardState.Details.NONE);
+            EnumCodec.write(out, hasDetails ? ResponseTag.SHARD_WITH_DETAILS : ResponseTag.SHARD);
             ShardCodec.writeState(out, shard.state());
+            if (hasDetails) {
+                RecoveryCodec.writeDetails(out, shard.state().details());
+            }
             out.writeLong(shard.index());
+        } else if (response instanceof Response.ShardEffects checked) {
+            EnumCodec.write(out, ResponseTag.SHARD_EFFECTS);
+            FieldCodec.writeList(out, checked.effects(), ByteWriter::writeString);
         } else if (response instanceof Response.Evicted evicted) {
             EnumCodec.write(out, ResponseTag.EVICTED);
             out.writeVarLong(evicted.count());
@@ -326,6 +336,9 @@ public final class ResponseCodec {
                         readMemory(in), new DataBounds(in.readVarLong(), in.readVarLong(), in.readVarLong()));
             case SERVER_DEFINITION -> new Response.ServerDefinition(CommandCodec.readDefinition(in));
             case SHARD -> new Response.Shard(ShardCodec.readState(in), in.readLong());
+            case SHARD_WITH_DETAILS ->
+                new Response.Shard(ShardCodec.readState(in).withDetails(RecoveryCodec.readDetails(in)), in.readLong());
+            case SHARD_EFFECTS -> new Response.ShardEffects(FieldCodec.readList(in, ByteReader::readString));
             case EVICTED -> new Response.Evicted(in.readVarLong(), in.readLong());
             case EXPORTED -> new Response.Exported(FieldCodec.readOptional(in, ShardCodec::readChunk));
             case CHUNK -> new Response.BackupChunk(in.readBytes());

@@ -4,6 +4,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.ShardIdentity;
 import io.concordcache.raft.core.ShardState;
@@ -27,7 +28,8 @@ final class ShardCodec {
         ACTIVATE,
         END_MOVE,
         REPAIR,
-        CLEAR_SLOTS
+        CLEAR_SLOTS,
+        RECOVERY
     }
 
     private ShardCodec() {}
@@ -72,6 +74,9 @@ final class ShardCodec {
         } else if (step instanceof ShardCommand.ClearSlots clear) {
             begin(out, StepTag.CLEAR_SLOTS, clear.partitionId());
             writeSlots(out, clear.slots());
+        } else if (step instanceof RecoveryStep recovery) {
+            begin(out, StepTag.RECOVERY);
+            RecoveryCodec.writeStep(out, recovery);
         } else {
             throw new IllegalStateException("no codec for step " + step.getClass());
         }
@@ -82,7 +87,7 @@ final class ShardCodec {
         writeLongs(out, fields);
     }
 
-    private static void writeLongs(ByteWriter out, long... fields) {
+    static void writeLongs(ByteWriter out, long... fields) {
         for (long field : fields) {
             out.writeLong(field);
         }
@@ -107,6 +112,7 @@ final class ShardCodec {
             case END_MOVE -> new ShardCommand.EndMove(in.readLong(), in.readLong(), in.readLong());
             case REPAIR ->
                 new ShardCommand.Repair(in.readLong(), in.readLong(), readSlots(in), readSlots(in), in.readLong());
+            case RECOVERY -> RecoveryCodec.readStep(in);
             case CLEAR_SLOTS -> new ShardCommand.ClearSlots(in.readLong(), readSlots(in));
         };
     }
@@ -127,24 +133,24 @@ final class ShardCodec {
         }
     }
 
-    private static void writeInfo(ByteWriter out, CacheInfo info) {
+    static void writeInfo(ByteWriter out, CacheInfo info) {
         out.writeLong(info.id());
         CommandCodec.writeDefinition(out, info.definition());
     }
 
-    private static CacheInfo readInfo(ByteReader in) {
+    static CacheInfo readInfo(ByteReader in) {
         return new CacheInfo(in.readLong(), CommandCodec.readDefinition(in));
     }
 
-    private static void writeSlots(ByteWriter out, SlotSet slots) {
+    static void writeSlots(ByteWriter out, SlotSet slots) {
         out.writeBytes(slots.toBytes());
     }
 
-    private static SlotSet readSlots(ByteReader in) {
+    static SlotSet readSlots(ByteReader in) {
         return validated("a set of slots", () -> SlotSet.of(in.readBytes()));
     }
 
-    private static void writeTopology(ByteWriter out, Topology topology) {
+    static void writeTopology(ByteWriter out, Topology topology) {
         out.writeLong(topology.version());
         FieldCodec.writeList(out, topology.shards(), (to, shard) -> {
             to.writeLong(shard.id());
@@ -156,7 +162,7 @@ final class ShardCodec {
         out.writeByte(topology.allowClockSkew() ? 1 : 0);
     }
 
-    private static Topology readTopology(ByteReader in) {
+    static Topology readTopology(ByteReader in) {
         return validated(
                 "a topology",
                 () -> new Topology(

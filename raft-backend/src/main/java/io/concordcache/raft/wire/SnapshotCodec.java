@@ -12,6 +12,7 @@ import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardIdentity;
+import io.concordcache.raft.core.ShardRecoveryState;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.StateView;
@@ -68,7 +69,9 @@ public final class SnapshotCodec {
         ABSENT_KEY,
         SHARD,
         PARTITION,
-        STAGED
+        STAGED,
+        SHARD_RECOVERY,
+        WRITE_TIMES
     }
 
     private SnapshotCodec() {}
@@ -366,6 +369,23 @@ public final class SnapshotCodec {
         }
 
         @Override
+        public void shardRecovery(ShardRecoveryState recovery) throws IOException {
+            if (version >= FeatureLevel.SHARD_RECOVERY) {
+                begin(Tag.SHARD_RECOVERY);
+                RecoveryCodec.writeState(content, recovery);
+                flush();
+            }
+        }
+
+        @Override
+        public void writeTimes(long partitionId, Bytes times) throws IOException {
+            begin(Tag.WRITE_TIMES);
+            content.writeLong(partitionId);
+            content.writeBytes(times);
+            flushFor(partitionId);
+        }
+
+        @Override
         public void partition(long partitionId, Partition partition) throws IOException {
             begin(Tag.PARTITION);
             content.writeLong(partitionId);
@@ -549,6 +569,8 @@ public final class SnapshotCodec {
                 case SHARD -> into.shard(ShardCodec.readIdentity(record));
                 case PARTITION -> into.partition(record.readLong(), ShardCodec.readPartition(record));
                 case STAGED -> into.staged(record.readLong(), ShardCodec.readChunk(record));
+                case SHARD_RECOVERY -> into.shardRecovery(RecoveryCodec.readState(record));
+                case WRITE_TIMES -> into.writeTimes(record.readLong(), record.readBytes());
                 case END -> {
                     record.expectEnd();
                     return false;

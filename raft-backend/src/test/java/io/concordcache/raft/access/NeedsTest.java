@@ -20,6 +20,7 @@ import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RegionUse;
+import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.ShardSamples;
 import java.util.ArrayList;
@@ -158,6 +159,9 @@ class NeedsTest {
         all.put(new Request.Activity(), List.of("any"));
         all.put(new Request.ServerDefinition("c"), List.of("any"));
         all.put(new Request.RaiseLevel(2), List.of("cluster"));
+        all.put(
+                new Request.ChangeShards(new ShardChange(ShardChange.Kind.ADD, "b", List.of("h:1"), true)),
+                List.of("cluster"));
         all.put(new Request.Shard(), List.of("any"));
         all.put(new Request.Export(-7, 1, null), List.of("cluster"));
         all.put(new Request.Recover(), List.of("cluster"));

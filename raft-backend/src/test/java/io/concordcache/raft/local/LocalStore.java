@@ -106,7 +106,7 @@ public final class LocalStore implements CacheStore {
             throw RequestRejectedException.noSuchCache(cacheId);
         }
         Partition partition = machine.state().shards().partition(cacheId);
-        if (partition != null && !partition.ownedSince(partition, keys)) {
+        if (partition != null && (machine.state().shards().isSuspended() || !partition.ownedSince(partition, keys))) {
             throw RequestRejectedException.notOwner();
         }
         List<@Nullable Entry> entries = read(cacheId, keys);

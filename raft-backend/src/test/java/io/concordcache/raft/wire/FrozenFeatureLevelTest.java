@@ -64,7 +64,7 @@ class FrozenFeatureLevelTest {
                 .flatMap(FrozenFeatureLevelTest::typesIn)
                 .collect(Collectors.toSet());
         for (Class<?> sealed : List.of(Command.class, Condition.class, Mutation.class, ShardCommand.class)) {
-            for (Class<?> type : sealed.getPermittedSubclasses()) {
+            for (Class<?> type : ShardSamples.casesOf(sealed)) {
                 if (!frozen.contains(type)) {
                     assertThat(commands(golden))
                             .filteredOn(command -> typesIn(command).anyMatch(type::equals))

@@ -34,8 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
  * snapshots. The other files, and the log entries of level 2, hold the bytes of 0.3.0 (commit e16e0ba6).
  */
 class GoldenBytesTest {
-    static final List<String> SNAPSHOTS =
-            List.of("snapshot-1.hex", "snapshot-2.hex", "snapshot-2-shards.hex", "snapshot-2-locks.hex");
+    static final List<String> SNAPSHOTS = List.of(
+            "snapshot-1.hex",
+            "snapshot-2.hex",
+            "snapshot-2-shards.hex",
+            "snapshot-2-locks.hex",
+            "snapshot-3-shards.hex");
 
     private static final int MESSAGE_TYPES_OF_0_1_0 = 27; // 15 requests, 12 responses
     private static final String CLUSTER = "cluster";
@@ -259,7 +263,7 @@ class GoldenBytesTest {
                         ShardSamples.STEPS.stream().map(Command.Sharding::new).toList());
         assertThat(ShardSamples.STEPS)
                 .<Class<?>>map(Object::getClass)
-                .containsExactlyInAnyOrder(ShardCommand.class.getPermittedSubclasses());
+                .containsExactlyInAnyOrderElementsOf(ShardSamples.casesOf(ShardCommand.class));
     }
 
     @Test
@@ -268,5 +272,14 @@ class GoldenBytesTest {
         CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot-1.bin"), bytes), "cluster");
         assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
         assertThat(SnapshotCodecTest.write(SnapshotCodecTest.sample())).isEqualTo(bytes);
+    }
+
+    @Test
+    void aSnapshotOfASuspendedShardRoundTrips(@TempDir Path directory) throws IOException {
+        byte[] bytes = snapshot("snapshot-3-shards.hex");
+        CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot.bin"), bytes), "cluster");
+        assertThat(read.state().shards().isSuspended()).isTrue();
+        assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
+        assertThat(SnapshotCodecTest.write(ShardSamples.suspendedMachine())).isEqualTo(bytes);
     }
 }

@@ -23,6 +23,7 @@ import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.StoreMetrics.ClientActivity;
 import io.concordcache.raft.store.StoreMetrics.LeasedClients;
 import java.nio.ByteBuffer;
@@ -89,6 +90,8 @@ class RpcCodecTest {
                 new Request.ServerDefinition("c"),
                 new Request.Forward(LogEntry.registration(0)),
                 new Request.Shard(),
+                new Request.Shard(true),
+                new Request.ChangeShards(new ShardChange(ShardChange.Kind.ADD, "b", List.of("h:1"), true)),
                 new Request.Export(-7, 3, null),
                 new Request.Export(-7, 3, KEY),
                 new Request.Recover(),
@@ -178,6 +181,8 @@ class RpcCodecTest {
                                 new ClientActivity(1, 2, 3, 4), "slow", Map.of("r", new RegionUse(1, 2, 3, 4, 5)))))),
                 new Response.BackupChunk(Bytes.wrap(new byte[] {1, 2})),
                 new Response.Shard(ShardSamples.STATE, 16),
+                new Response.Shard(ShardSamples.DETAILED_STATE, 16),
+                new Response.ShardEffects(List.of("loses")),
                 new Response.Exported(null),
                 new Response.Exported(ShardSamples.CHUNK),
                 new Response.Failed(Response.Failed.Kind.REJECTED, Reason.NOT_OWNER.name(), "moved"),

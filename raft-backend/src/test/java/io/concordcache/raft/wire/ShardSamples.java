@@ -13,13 +13,19 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.ShardGroup;
 import io.concordcache.raft.core.ShardIdentity;
+import io.concordcache.raft.core.ShardRegistry;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Topology;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Samples of the shard protocol's formats. Golden bytes pin them, so they are append-only. */
 public final class ShardSamples {
@@ -67,6 +73,11 @@ public final class ShardSamples {
             14,
             15);
 
+    private static final ShardGroup GROUP = new ShardGroup(21, 1, 2, List.of("h:1", "h:2"));
+    private static final ShardRegistry REGISTRY = new ShardRegistry(Map.of(2L, GROUP), Set.of(1L), true);
+
+    static final ShardState DETAILED_STATE = STATE.withDetails(new ShardState.Details(REGISTRY, 22, GROUP, -23));
+
     /** One of each kind. */
     public static final List<ShardCommand> STEPS = List.of(
             new ShardCommand.SetTopology(TOPOLOGY),
@@ -81,7 +92,15 @@ public final class ShardSamples {
             new ShardCommand.Activate(3, PARTITION, 4, 5),
             new ShardCommand.EndMove(3, PARTITION, 4),
             new ShardCommand.Repair(3, PARTITION, SOME, OTHERS, 5),
-            new ShardCommand.ClearSlots(PARTITION, SOME));
+            new ShardCommand.ClearSlots(PARTITION, SOME),
+            new RecoveryStep.Enroll(3, TOPOLOGY, REGISTRY),
+            new RecoveryStep.Suspend(),
+            new RecoveryStep.Confirm(3, 4),
+            new RecoveryStep.ReadWriteTimes(PARTITION),
+            new RecoveryStep.Discard(3, 4, PARTITION, SOME),
+            new RecoveryStep.RestoreTopology(4, 1, TOPOLOGY, REGISTRY, 3),
+            new RecoveryStep.RestoreCache(new ShardCommand.Define(3, INFO, 4, 5)),
+            new RecoveryStep.AllowEviction(true));
 
     private ShardSamples() {}
 
@@ -103,6 +122,30 @@ public final class ShardSamples {
         SlotSet staged = SlotSet.where(slot -> slot == SlotSet.slotOf(KEY) || slot == SlotSet.slotOf(VALUE));
         log.step(new ShardCommand.Import(epoch, id, 3, staged, 0, CHUNK));
         return machine;
+    }
+
+    /** Returns a suspended home shard with a written and a destroyed cache, so that its snapshot has the records of level 3. */
+    static CacheMachine suspendedMachine() {
+        CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
+        ClientId client = new ClientId(1, 2);
+        machine.restore(0).session(client, 0, 0);
+        Log log = new Log(machine, client);
+        log.apply(new Command.SetLevel(3));
+        log.step(new RecoveryStep.Enroll(0, Topology.INITIAL, REGISTRY));
+        log.apply(new Command.DestroyCache(log.apply(new Command.CreateCache(INFO.definition()))));
+        long id = Partition.idOf(log.apply(new Command.CreateCache(INFO.definition())));
+        log.apply(new Command.Write(id, KEY, Condition.ANY, new Mutation.Put(VALUE, Expiry.ETERNAL)));
+        log.step(new RecoveryStep.Suspend());
+        return machine;
+    }
+
+    /** Returns the records that implement a sealed type. */
+    static List<Class<?>> casesOf(Class<?> type) {
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses())
+                        .flatMap(each -> casesOf(each).stream())
+                        .toList()
+                : List.of(type);
     }
 
     private static final class Log {

@@ -151,6 +151,7 @@ class WireFuzzTest {
             List<byte[]> valid = List.of(
                     SnapshotCodecTest.write(full()),
                     SnapshotCodecTest.write(ShardSamples.machine()),
+                    SnapshotCodecTest.write(ShardSamples.suspendedMachine()),
                     SnapshotCodecTest.write(SnapshotCodecTest.sample()),
                     SnapshotCodecTest.write(new CacheMachine(CommandCodec::decodeCommand)));
             new Fuzz<>("snapshots", valid, bytes -> read(file, bytes))

@@ -7,8 +7,10 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.wire.Request;
 import java.util.ArrayList;
@@ -60,6 +62,16 @@ public final class AuditFormatter {
             return "snapshot of " + (snapshot.id().isEmpty() ? "all" : snapshot.id());
         } else if (request instanceof Request.Backup) {
             return "backup";
+        } else if (request instanceof Request.ChangeShards asked) {
+            ShardChange change = asked.change();
+            return (change.isDryRun() ? "dry run: " : "")
+                    + switch (change.kind()) {
+                        case ADD -> "add shard " + change.name() + " at " + change.servers();
+                        case REMOVE -> "remove shard " + change.name();
+                        case REMOVE_EVICTING -> "remove shard " + change.name() + ", evicting to make room";
+                        case REMOVE_LOST -> "remove shard " + change.name() + " without its data";
+                        case REPAIR -> "repair the shards";
+                    };
         }
         return null;
     }
@@ -100,6 +112,15 @@ public final class AuditFormatter {
         } else if (step instanceof ShardCommand.Fence fence) {
             boolean isClaimed = state.shards().identity().shardId() == fence.shardId();
             return isClaimed ? null : "join a cluster as shard " + fence.shardId();
+        } else if (step instanceof RecoveryStep.RestoreTopology restore) {
+            return describeTopology(restore.topology());
+        } else if (step instanceof RecoveryStep.Suspend) {
+            return "suspend this shard";
+        } else if (step instanceof RecoveryStep.Discard discard) {
+            return "discard " + discard.slots().size() + " outdated slots of cache "
+                    + name(state, discard.partitionId());
+        } else if (step instanceof RecoveryStep.AllowEviction allow) {
+            return allow.isAllowed() ? "let moves evict entries" : null;
         } else if (step instanceof ShardCommand.Leave) {
             return "leave the cluster as a shard";
         } else if (step instanceof ShardCommand.Freeze freeze) {

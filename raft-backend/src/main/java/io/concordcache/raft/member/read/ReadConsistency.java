@@ -265,19 +265,24 @@ public final class ReadConsistency {
     /**
      * Runs a read of a partition.
      *
-     * @throws RequestRejectedException unless this shard owned the slots of all keys from before the read until after it
+     * @throws RequestRejectedException unless this shard served the slots of all keys from before the read until after it
      */
     <T extends @Nullable Object> T readOwned(long partitionId, List<Bytes> keys, Supplier<T> read) {
         Partition before = replica.state().shards().partition(partitionId);
-        if (before == null || !before.ownedSince(before, keys)) {
+        if (before == null || isSuspended() || !before.ownedSince(before, keys)) {
             throw RequestRejectedException.notOwner();
         }
         T result = read.get();
         Partition after = replica.state().shards().partition(partitionId);
-        if (after == null || !after.ownedSince(before, keys)) {
+        if (after == null || isSuspended() || !after.ownedSince(before, keys)) {
             throw RequestRejectedException.notOwner();
         }
         return result;
+    }
+
+    /** In this order: the suspension is applied before the doubt ends. */
+    private boolean isSuspended() {
+        return replica.mayBeRolledBack() || replica.state().shards().isSuspended();
     }
 
     // Time

@@ -6,6 +6,7 @@ import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardGroup;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.member.memory.Evictor;
@@ -16,6 +17,7 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads from a member's replica, at the consistency that {@link ReadConsistency} enforces. Thread-safe. */
@@ -27,9 +29,16 @@ public final class ReplicaReader {
     private final Replica replica;
     private final Evictor evictor;
     private final boolean singleNode;
+    private final Supplier<ShardGroup> group;
 
     /** @param singleNode whether this member is a single node */
-    public ReplicaReader(ReadConsistency consistency, Replica replica, Evictor evictor, boolean singleNode) {
+    public ReplicaReader(
+            ReadConsistency consistency,
+            Replica replica,
+            Evictor evictor,
+            boolean singleNode,
+            Supplier<ShardGroup> group) {
+        this.group = group;
         this.consistency = consistency;
         this.replica = replica;
         this.evictor = evictor;
@@ -161,6 +170,9 @@ public final class ReplicaReader {
     public Iterator<Bytes> keys(long cacheId, ReadLevel level) {
         consistency.awaitReady(level);
         consistency.checkExists(cacheId);
+        if (Partition.isPartitionId(cacheId)) {
+            var unused = consistency.readOwned(cacheId, List.of(), () -> true); // fails on a suspended shard
+        }
         return consistency.readLoaded(
                 readable(), state -> new KeyIterator(state, state.keys(cacheId).iterator()));
     }
@@ -211,7 +223,16 @@ public final class ReplicaReader {
     /** As {@link io.concordcache.raft.store.CacheStore#shardState}. */
     public ShardState shardState() {
         consistency.awaitReady(ReadLevel.LINEARIZABLE);
-        return replica.state().shards().describe(consistency.nowMillis());
+        if (replica.mayBeRolledBack()) {
+            consistency.advanceTime(); // the leader suspends the shard first, if it must
+        }
+        return localShardState();
+    }
+
+    /** Returns the shard state of this replica, which may lag. Does not block. */
+    public ShardState localShardState() {
+        long now = consistency.nowMillis();
+        return replica.state().shards().describe(now, group.get(), now - System.currentTimeMillis());
     }
 
     /** As {@link io.concordcache.raft.store.CacheStore#exportSlots}. */

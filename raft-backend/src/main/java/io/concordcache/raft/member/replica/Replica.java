@@ -187,6 +187,13 @@ public final class Replica {
         return leading;
     }
 
+    /** Returns whether this is a shard whose log may have been rolled back, and does not show that yet. */
+    public boolean mayBeRolledBack() {
+        return !stateMachine.continuity().isKnown()
+                && settings.cluster() != null
+                && state().shards().registry().isEnrolled();
+    }
+
     /** Returns whether this member is the leader and the only member. */
     public boolean isSoleMemberAndLeader() {
         RatisMember started = member;

@@ -6,9 +6,12 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.store.CacheUses;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.Observers;
+import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Traces;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The registered listeners, observers and counters of a store, and other state that outlives an incarnation of its
@@ -22,7 +25,8 @@ public record StoreRegistrations(
         CircuitBreaker breaker,
         MemoryBudget memory,
         FatalErrors errors,
-        Function<String, CacheDefinition> serverDefinitions) {
+        Function<String, CacheDefinition> serverDefinitions,
+        AtomicReference<ShardChange.@Nullable Handler> shardAdmin) {
     public StoreRegistrations(
             CircuitBreaker breaker,
             MemoryBudget memory,
@@ -36,6 +40,7 @@ public record StoreRegistrations(
                 breaker,
                 memory,
                 errors,
-                serverDefinitions);
+                serverDefinitions,
+                new AtomicReference<>());
     }
 }

@@ -70,9 +70,10 @@ public final class ReadHandler implements MemberService.RequestHandler {
             return new Response.Entries(List.of(), acknowledged, acknowledged, consistency.nowMillis());
         } else if (request instanceof Request.Caches) {
             return caches();
-        } else if (request instanceof Request.Shard) {
+        } else if (request instanceof Request.Shard asked) {
             ShardState state = reads.shardState();
-            return new Response.Shard(state, replica.newestIndex());
+            return new Response.Shard(
+                    asked.wantsDetails() ? state : state.withDetails(ShardState.Details.NONE), replica.newestIndex());
         } else if (request instanceof Request.Export export) {
             return new Response.Exported(reads.exportSlots(export.partitionId(), export.move(), export.after()));
         } else if (request instanceof Request.Used used) {

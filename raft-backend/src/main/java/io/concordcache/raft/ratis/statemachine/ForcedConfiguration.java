@@ -15,7 +15,7 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 /** Writes a configuration to the log without a quorum, to recover from the permanent loss of one. */
 final class ForcedConfiguration {
     /** Keeps a recovery's term clear of the terms of elections that other members may hold meanwhile. */
-    private static final long RECOVERY_TERMS = 100;
+    static final long RECOVERY_TERMS = 100;
 
     private ForcedConfiguration() {}
 

@@ -146,9 +146,12 @@ public final class RatisStateMachine extends BaseStateMachine {
     /** Used in log order. */
     private final Forecast forecast = new Forecast();
 
+    private final LogContinuity continuity = new LogContinuity();
     private final FollowerTracker followers = new FollowerTracker();
     /** Null before the server starts. */
     private volatile @Nullable ServerComponents components;
+
+    private volatile RaftServer.@Nullable Division division;
 
     /** The configuration to write at this start; null unless this is a recovery. */
     private @Nullable Membership recovered;
@@ -237,6 +240,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     }
 
     private void startLog(RaftServer.Division server, RaftStorage raftStorage) throws IOException {
+        division = server;
         RatisInternals internals = new RatisInternals(server);
         if (!alone) {
             internals.use(new ElectionTimeout(
@@ -283,6 +287,7 @@ public final class RatisStateMachine extends BaseStateMachine {
                 leases.restored(upTo.getIndex(), restored.state().leases(), System.nanoTime());
             }
             machine = restored;
+            continuity.commandApplied(upTo.getTerm());
             setLastAppliedTermIndex(upTo);
             newest = upTo.getIndex();
             applied.advanceTo(upTo.getIndex());
@@ -366,6 +371,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         components().applier().exclusively(() -> {
+            continuity.raftEntryApplied(term);
             super.notifyTermIndexUpdated(term, index);
             var unused = incoming.take(TermIndex.valueOf(term, index)); // evicts a former leader's entry
             leases.applied(index, List.of(), System.nanoTime());
@@ -393,8 +399,12 @@ public final class RatisStateMachine extends BaseStateMachine {
     }
 
     @Override
-    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId newLeader) {
+    public void notifyLeaderChanged(RaftGroupMemberId member, @Nullable RaftPeerId newLeader) {
         clock.resetEstimate(Stamp.millis(machine.state().lastStamp()));
+        RaftServer.Division running = division;
+        if (newLeader != null && running != null) {
+            continuity.leaderSeen(running.getInfo().getCurrentTerm());
+        }
         listener.leaderChanged();
     }
 
@@ -436,6 +446,10 @@ public final class RatisStateMachine extends BaseStateMachine {
     public long committedIndex() {
         ServerComponents now = components;
         return now == null ? -1 : now.log().getLastCommittedIndex();
+    }
+
+    public LogContinuity continuity() {
+        return continuity;
     }
 
     public AppliedIndex applied() {
@@ -616,6 +630,7 @@ public final class RatisStateMachine extends BaseStateMachine {
             LogEntry entry = known == null ? decode(proto) : known.entry();
             newest = upTo.getIndex();
             Applied done = apply(entry, upTo.getIndex());
+            continuity.commandApplied(upTo.getTerm());
             updateLastAppliedTermIndex(upTo);
             clock.observed(entry.leaderMillis());
             listener.applied(done, machine.state(), upTo.getIndex());
