@@ -8,7 +8,6 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.raft.shard.route.RoutingStore;
-import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -77,13 +76,6 @@ final class ConnectionOptions {
     /** Connects to one of the servers, which needs no quorum. */
     AdminClient connectToServer() {
         return AdminClient.connect(settings());
-    }
-
-    /** Connects to one of another shard's servers, with the same credentials. */
-    AdminClient connectToServer(List<Member> shardServers) {
-        ClientSettings home = settings();
-        return AdminClient.connect(
-                new ClientSettings(home.clusterName(), shardServers, home.tls(), home.token(), timeout, home.limits()));
     }
 
     private ClientSettings settings() {

@@ -59,7 +59,7 @@ final class StatusCommand extends SingleServerCommand {
         List<Report> reports = new ArrayList<>(List.of(shards.size() > 1 ? first.of(shards.get(0)) : first));
         shards.stream()
                 .filter(shard -> shard.id() != Topology.HOME && shard.state() != Topology.State.LOST)
-                .forEach(shard -> reports.add(report(shard).of(shard)));
+                .forEach(shard -> reports.add(report(server, shard).of(shard)));
         printReports(reports);
         if (shards.size() > 1 && !identity.problem().isEmpty()) {
             target.printError("warning: " + identity.problem());
@@ -87,9 +87,9 @@ final class StatusCommand extends SingleServerCommand {
         }
     }
 
-    private Report report(Topology.Shard shard) {
+    private Report report(AdminClient home, Topology.Shard shard) {
         List<Member> servers = shard.servers().stream().map(Member::parse).toList();
-        try (AdminClient server = target.connectToServer(servers)) {
+        try (AdminClient server = home.connectShard(servers)) {
             return report(server, server.admin().status());
         } catch (StartException | StoreException e) {
             List<Map<String, @Nullable Object>> rows = servers.stream()

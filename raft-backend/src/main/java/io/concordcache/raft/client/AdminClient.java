@@ -5,6 +5,7 @@ import io.concordcache.raft.log.RatisLogging;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.RatisVersion;
+import io.concordcache.raft.ratis.link.RelayRoutes;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.Member;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * configured server, not to other members that this server knows.
  */
 public final class AdminClient implements AutoCloseable {
+    private final ClientSettings settings;
     private final @Nullable Tls tls;
     private final MemberChannels channels;
     private final Member member;
@@ -36,14 +38,35 @@ public final class AdminClient implements AutoCloseable {
     public static AdminClient connect(ClientSettings settings) {
         RatisVersion.warnOnMismatch();
         RatisLogging.quiet();
-        return new AdminClient(settings);
+        return new AdminClient(settings, null);
     }
 
-    private AdminClient(ClientSettings settings) {
+    /**
+     * Connects to a server of an added shard with the same credentials, through this client's server if necessary. Close it no later than
+     * this client.
+     *
+     * @throws StartException as {@link #connect}
+     */
+    public AdminClient connectShard(List<Member> shardServers) {
+        return new AdminClient(
+                new ClientSettings(
+                        settings.clusterName(),
+                        shardServers,
+                        settings.tls(),
+                        settings.token(),
+                        operationTimeout,
+                        settings.limits()),
+                channels.relayThrough(server::byPreference));
+    }
+
+    private AdminClient(ClientSettings settings, @Nullable RelayRoutes relays) {
+        this.settings = settings;
         TlsSettings secured = settings.tls();
-        tls = secured == null ? null : Tls.open(secured);
-        channels =
-                new MemberChannels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), Traces.found());
+        tls = secured == null || relays != null ? null : Tls.open(secured);
+        channels = relays != null
+                ? new MemberChannels(relays, Traces.found())
+                : new MemberChannels(
+                        settings.clusterName(), LinkCompression.OFF, tls, settings.token(), Traces.found());
         try {
             member = new ServerSelector(settings, channels).select();
         } catch (RuntimeException e) {

@@ -24,6 +24,7 @@ import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.RatisVersion;
 import io.concordcache.raft.ratis.link.RefusedLinkException;
+import io.concordcache.raft.ratis.link.RelayRoutes;
 import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Answers;
@@ -99,6 +100,10 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     private final MemoryBudget memory;
     private final FatalErrors errors;
     private final MemberChannels channels;
+
+    /** Shared by the clients of added shards, so that a route outlasts a failed attempt to connect. */
+    private final RelayRoutes relays;
+
     private final CircuitBreaker breaker;
     private final ServerPool servers;
     private final ScheduledExecutorService scheduler;
@@ -149,7 +154,8 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     }
 
     /**
-     * Connects to another shard with this client's credentials, memory budget, observers and tracing. Close it no later than this client.
+     * Connects to another shard with this client's credentials, memory budget, observers and tracing, and through this client's
+     * servers if necessary. Close it no later than this client.
      *
      * @param shard the name that log lines use
      * @throws StartException as {@link #connect}
@@ -217,16 +223,19 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
         memory = home == null ? MemoryBudget.ofClient(settings.limits().memory()) : home.memory;
         TlsSettings secured = settings.tls();
         try {
-            tls = secured == null ? null : Tls.open(secured);
+            tls = secured == null || home != null ? null : Tls.open(secured);
         } catch (RuntimeException e) {
             if (ownsMemory) {
                 memory.close();
             }
             throw e;
         }
-        channels = new MemberChannels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), traces);
+        channels = home != null
+                ? new MemberChannels(home.relays, traces)
+                : new MemberChannels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), traces);
         breaker = new CircuitBreaker(shard, settings.operationTimeout(), this::probe);
         servers = new ServerPool(settings.servers(), channels, this::checkOpen, breaker);
+        relays = channels.relayThrough(servers::byPreference);
         admin = new ClientAdmin(servers, channels, settings.operationTimeout());
         scheduler = StoreThreads.timer("concord-client-timer");
         commit = new GroupCommit(
@@ -675,6 +684,11 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     @Override
     public boolean hasEnded(Subscription subscription) {
         return !feeds.isOpen(subscription);
+    }
+
+    @Override
+    public boolean isRelayed() {
+        return channels.isRelayed(servers.current()) || channels.isRelayed(servers.leaderOrCurrent());
     }
 
     @Override

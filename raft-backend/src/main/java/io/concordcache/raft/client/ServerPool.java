@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -377,6 +378,11 @@ final class ServerPool {
     /** Returns the addresses in use. */
     List<Member> known() {
         return known;
+    }
+
+    /** Returns the addresses in use, that of the {@link #current} member first. */
+    List<Member> byPreference() {
+        return Stream.concat(Stream.of(current()), known.stream()).distinct().toList();
     }
 
     /** Returns the leader, or null if it is unknown. */

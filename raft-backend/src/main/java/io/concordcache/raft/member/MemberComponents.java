@@ -48,6 +48,7 @@ import io.concordcache.raft.member.rpc.MemberService;
 import io.concordcache.raft.member.rpc.PeerHandler;
 import io.concordcache.raft.member.rpc.ReadHandler;
 import io.concordcache.raft.member.rpc.RegionReportHandler;
+import io.concordcache.raft.member.rpc.RelayHandler;
 import io.concordcache.raft.member.rpc.RequestAuthorizer;
 import io.concordcache.raft.member.rpc.ShardChangeHandler;
 import io.concordcache.raft.member.rpc.StreamHandler;
@@ -305,6 +306,7 @@ final class MemberComponents {
                         new RegionReportHandler(replica, meters, peerHandler),
                         (request, caller) -> request instanceof Request.Activity ? statusReporter.activity() : null,
                         new ReadHandler(replica, consistency, reads, meters, evictor, leases),
+                        new RelayHandler(replica, settings.security().limits()),
                         new CachesProbeHandler(replica, () -> statusReporter.leader() != null)),
                 admin,
                 new ReplyBuffers(buffers.account(), settings.limits().valueBytes()));

@@ -9,6 +9,9 @@ public interface RemoteGroup {
      */
     void pin(Runnable onReplaced);
 
+    /** Returns whether calls go through a server of the home shard. */
+    boolean isRelayed();
+
     /** Returns whether the group has ended a subscription of this client, as it does if a rollback has removed the cache. */
     boolean hasEnded(CacheStore.Subscription subscription);
 }

@@ -296,6 +296,17 @@ public sealed interface Request {
         }
     }
 
+    /**
+     * Asks a server of the home shard to connect this link to a server of an added shard. After {@link Response.Done} it copies the bytes
+     * in both directions, and the caller begins a new handshake.
+     */
+    record Relay(String address) implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+        }
+    }
+
     /** Asks whether the caches are still the same. A member responds with {@link Response.Done} if they are and it knows a leader. */
     record CachesProbe(long digest) implements Request {
         /** Takes the effective definitions, whose attributes name their amendments. */

@@ -75,7 +75,8 @@ public final class RequestCodec {
         CACHES_PROBE,
         REPORTING_PROBE,
         SHARD_WITH_DETAILS,
-        CHANGE_SHARDS
+        CHANGE_SHARDS,
+        RELAY
     }
 
     private RequestCodec() {}
@@ -156,6 +157,9 @@ public final class RequestCodec {
         } else if (request instanceof Request.CachesProbe probe) {
             EnumCodec.write(out, RequestTag.CACHES_PROBE);
             out.writeLong(probe.digest());
+        } else if (request instanceof Request.Relay relay) {
+            EnumCodec.write(out, RequestTag.RELAY);
+            out.writeString(relay.address());
         } else if (request instanceof Request.Caches) {
             EnumCodec.write(out, RequestTag.CACHES);
         } else if (request instanceof Request.Keys keys) {
@@ -307,6 +311,7 @@ public final class RequestCodec {
             case USED -> readUsed(in);
             case FENCE -> new Request.Fence();
             case CACHES_PROBE -> new Request.CachesProbe(in.readLong());
+            case RELAY -> new Request.Relay(in.readString());
             case CACHES -> new Request.Caches();
             case KEYS ->
                 new Request.Keys(in.readLong(), EnumCodec.read(in, ReadLevel.values(), "read level"), in.readVarLong());

@@ -146,6 +146,7 @@ class NeedsTest {
         all.put(new Request.Fence(), List.of("any"));
         all.put(new Request.Caches(), List.of("any"));
         all.put(new Request.CachesProbe(7), List.of("any"));
+        all.put(new Request.Relay("b:1"), List.of("any"));
         all.put(new Request.Keys(7, ReadLevel.EVENTUAL, 0), List.of("READ 7"));
         all.put(new Request.Subscribe(7), List.of("READ 7"));
         all.put(new Request.Progress(7, 12, 1000), List.of("any"));

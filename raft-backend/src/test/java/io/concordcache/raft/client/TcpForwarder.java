@@ -16,7 +16,7 @@ public final class TcpForwarder implements AutoCloseable {
      * The cluster name for clients. On loopback nothing else tells their connections from those of members; the forwarder replaces it
      * with the real name, which has the same length.
      */
-    static final String CLIENT_CLUSTER = "outside";
+    public static final String CLIENT_CLUSTER = "outside";
 
     private final ServerSocket server = new ServerSocket();
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
@@ -28,7 +28,7 @@ public final class TcpForwarder implements AutoCloseable {
         this(0, backend);
     }
 
-    TcpForwarder(int port, Member backend) throws IOException {
+    public TcpForwarder(int port, Member backend) throws IOException {
         server.setReuseAddress(true);
         server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         this.backend = backend;
@@ -46,15 +46,15 @@ public final class TcpForwarder implements AutoCloseable {
     }
 
     /** Closes each client connection before the backend sees a request. */
-    void blockClients() {
+    public void blockClients() {
         blocksClients = true;
     }
 
-    void admitClients() {
+    public void admitClients() {
         blocksClients = false;
     }
 
-    void dropConnections() throws IOException {
+    public void dropConnections() throws IOException {
         for (Socket socket = sockets.poll(); socket != null; socket = sockets.poll()) {
             socket.close();
         }

@@ -73,6 +73,7 @@ class RpcCodecTest {
                 new Request.Used(Map.of(7L, List.of(KEY, Bytes.EMPTY, KEY), -8L, List.of())),
                 new Request.Caches(),
                 new Request.CachesProbe(-7),
+                new Request.Relay("b:1"),
                 new Request.Fence(),
                 new Request.Keys(7, ReadLevel.EVENTUAL, 0),
                 new Request.Subscribe(7),

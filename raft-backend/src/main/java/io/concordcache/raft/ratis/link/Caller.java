@@ -2,9 +2,12 @@ package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.access.CallerIdentity;
 import io.concordcache.raft.access.Token;
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,9 @@ public final class Caller {
     private volatile long recheckAt = System.nanoTime();
     /** Null if the connection does not support pushed messages. */
     private volatile @Nullable PushChannel telling;
+
+    /** Null for the caller of a stream. */
+    private volatile @Nullable Link link;
 
     /** Pushes unsolicited messages to a caller. */
     public interface PushChannel {
@@ -54,6 +60,15 @@ public final class Caller {
 
     public void setPushChannel(PushChannel way) {
         telling = way;
+    }
+
+    public void setLink(Link inbound) {
+        link = inbound;
+    }
+
+    /** As {@link Link#relayTo}. */
+    public void relayTo(Member target, Runnable onClose) throws IOException {
+        Objects.requireNonNull(link).relayTo(target, onClose);
     }
 
     void record(Request request) {

@@ -20,7 +20,10 @@ final class ClientDetector {
             actsAsMember = true;
         } else if (request instanceof Request.Probe && !hasProbed) {
             hasProbed = true; // a command probes once, an idle client periodically
-        } else if (!actsAsClient && !(request instanceof Request.Status || request instanceof Request.Shard)) {
+        } else if (!actsAsClient
+                && !(request instanceof Request.Status
+                        || request instanceof Request.Relay
+                        || request instanceof Request.Shard)) {
             actsAsClient = true;
         }
     }

@@ -24,9 +24,18 @@ public final class Handshake {
     public static final int ACCEPT_MILLIS = 4000;
 
     /** The connecting side's timeout for each response. An election may wait this long for an appender to stop. */
-    private static final int RESPONSE_MILLIS = 2000;
+    static final int RESPONSE_MILLIS = 2000;
+
+    private static final int CONNECT_MILLIS = 500;
 
     private Handshake() {}
+
+    /** Resolves the host, and connects within half a second. */
+    static void connect(Socket socket, String host, int port) throws IOException {
+        socket.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
+        socket.setTcpNoDelay(true);
+        TcpKeepAlive.enable(socket);
+    }
 
     /**
      * Performs the handshake on a new outbound connection.

@@ -5,6 +5,7 @@ import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.compress.Compression;
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.Tls;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -26,6 +27,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -55,7 +57,7 @@ public final class Link implements Closeable {
     private static final String UNSUPPORTED = "UNSUPPORTED: ";
 
     private static final Logger LOG = Log.of(Link.class);
-    private static final int HEAD_BYTES = 13;
+    static final int HEAD_BYTES = 13;
     private static final int BUFFER_BYTES = 64 << 10;
     /** The length of a larger frame is not trusted until its first bytes have arrived. */
     private static final int TRUSTED_BYTES = 256 << 10;
@@ -65,7 +67,6 @@ public final class Link implements Closeable {
      */
     private static final int GROWTH = 66;
 
-    private static final int CONNECT_MILLIS = 500;
     /**
      * A link whose write makes no progress for this long is closed, which bounds how long senders block. The OS accepts
      * more data only when a third of its buffer (4 MB at most) is free, which takes two seconds at 5 Mbit/s.
@@ -129,6 +130,9 @@ public final class Link implements Closeable {
     private final ReentrantLock writing = new ReentrantLock();
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     private final Future<?> watch;
+
+    /** Set once this link carries a relayed connection instead of frames. */
+    private final AtomicReference<@Nullable Splice> splice = new AtomicReference<>();
     /** When the current socket write began; 0 while no thread writes. */
     private volatile long stuckSince;
 
@@ -168,7 +172,8 @@ public final class Link implements Closeable {
     }
 
     private void checkProgress() {
-        if (isStalled(STUCK_NANOS)) {
+        Splice relayed = splice.get();
+        if (isStalled(STUCK_NANOS) || (relayed != null && relayed.isStalled(STUCK_NANOS))) {
             LOG.debug("closing the connection with {}, which has stopped reading", socket.getRemoteSocketAddress());
             abort();
         }
@@ -207,7 +212,7 @@ public final class Link implements Closeable {
             throws IOException {
         Socket socket = new Socket();
         try {
-            socket.connect(new InetSocketAddress(address.getHostString(), address.getPort()), CONNECT_MILLIS);
+            Handshake.connect(socket, address.getHostString(), address.getPort());
             Link link = new Link(socket, Handshake.perform(socket, address, tls), timer, compression);
             link.read(StoreThreads.daemon(threadName, timer), receiver);
             link.requestCompression();
@@ -219,7 +224,7 @@ public final class Link implements Closeable {
     }
 
     /**
-     * Serves an inbound connection whose first bytes have been read; compresses as the peer requests.
+     * Starts reading a connection whose handshake is complete; compresses as the peer requests.
      *
      * @param through the socket itself, or TLS over it
      */
@@ -234,6 +239,37 @@ public final class Link implements Closeable {
         Link link = new Link(socket, through, timer, compression);
         link.read(StoreThreads.daemon(threadName, timer), receiver.apply(link));
         return link;
+    }
+
+    /**
+     * Connects this link to another server. From the caller's next byte on, it copies bytes instead of reading frames. Blocks.
+     *
+     * @param onClose runs once, when the outbound connection has failed or ended
+     */
+    void relayTo(Member target, Runnable onClose) throws IOException {
+        Splice opened = new Splice(onClose);
+        try {
+            opened.connect(target);
+            if (!splice.compareAndSet(null, opened) || closed) {
+                throw new IOException("the connection is closed, or relayed already");
+            }
+        } catch (IOException | RuntimeException e) {
+            opened.close();
+            throw e;
+        }
+    }
+
+    private void relay(Splice target, int first, InputStream rest) throws IOException {
+        StoreThreads.daemon("concord-relay")
+                .newThread(() -> {
+                    try {
+                        target.receive((bytes, length) -> write(bytes, 0, length));
+                    } finally {
+                        close();
+                    }
+                })
+                .start();
+        target.send(first, rest);
     }
 
     private void requestCompression() throws IOException {
@@ -279,6 +315,11 @@ public final class Link implements Closeable {
     private boolean readFrame(DataInputStream frames, Receiver receiver) throws IOException {
         int first = frames.read();
         if (first < 0) {
+            return false;
+        }
+        Splice relayed = splice.get();
+        if (relayed != null) {
+            relay(relayed, first, frames);
             return false;
         }
         coming = 0;
@@ -504,14 +545,17 @@ public final class Link implements Closeable {
     }
 
     /** Returns the frame that refuses a connection with this reason. */
-    @SuppressWarnings("EnumOrdinal") // the order is part of the protocol
     public static ByteBuffer refusal(String why) {
-        byte[] words = why.getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(HEAD_BYTES + words.length)
-                .putInt(HEAD_BYTES - Integer.BYTES + words.length)
-                .put((byte) Kind.FAILURE.ordinal())
-                .putLong(REFUSAL)
-                .put(words)
+        return frame(Kind.FAILURE, REFUSAL, StandardCharsets.UTF_8.encode(why));
+    }
+
+    @SuppressWarnings("EnumOrdinal") // the order is part of the protocol
+    static ByteBuffer frame(Kind kind, long id, ByteBuffer body) {
+        return ByteBuffer.allocate(HEAD_BYTES + body.remaining())
+                .putInt(HEAD_BYTES - Integer.BYTES + body.remaining())
+                .put((byte) kind.ordinal())
+                .putLong(id)
+                .put(body)
                 .flip();
     }
 
@@ -542,6 +586,10 @@ public final class Link implements Closeable {
             waiting.clear();
         }
         watch.cancel(false);
+        Splice relayed = splice.get();
+        if (relayed != null) {
+            relayed.close();
+        }
         try {
             socket.close();
         } catch (IOException e) {

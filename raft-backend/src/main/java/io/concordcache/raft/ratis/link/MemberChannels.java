@@ -15,6 +15,7 @@ import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,6 +52,7 @@ public final class MemberChannels implements AutoCloseable {
     private final StreamConnections channels = new StreamConnections(this::open);
     private final Map<String, MemberConnection> connections = new ConcurrentHashMap<>();
     private final MemberConnection.Context connectionContext;
+    private final @Nullable RelayedStreams relayedStreams;
     /** Only enforces timeouts, so it never blocks. */
     private final ScheduledThreadPoolExecutor timer;
 
@@ -77,9 +79,21 @@ public final class MemberChannels implements AutoCloseable {
      */
     public MemberChannels(
             String cluster, LinkCompression compression, @Nullable Tls tls, @Nullable Secret token, Traces traces) {
-        this.cluster = cluster;
+        this(new Tunnel.Credentials(cluster, tls, token), compression, traces, null);
+    }
+
+    /** Creates a client's connections to an added shard, with the credentials of its connections to the home shard. */
+    public MemberChannels(RelayRoutes routes, Traces traces) {
+        this(routes.credentials(), LinkCompression.OFF, traces, routes);
+    }
+
+    private MemberChannels(
+            Tunnel.Credentials credentials, LinkCompression compression, Traces traces, @Nullable RelayRoutes routes) {
+        Tls tls = credentials.tls();
+        this.cluster = credentials.cluster();
         this.traces = traces;
-        this.token = token;
+        this.token = credentials.token();
+        relayedStreams = routes == null ? null : new RelayedStreams(routes);
         grpcTls = tls == null ? null : GrpcTls.client(tls);
         timer = StoreThreads.timer("concord-call-timer");
         timer.setRemoveOnCancelPolicy(true);
@@ -88,11 +102,30 @@ public final class MemberChannels implements AutoCloseable {
                 compression,
                 tls,
                 token,
+                routes,
                 timer,
                 () -> clusterId.get(),
                 () -> closed,
                 (member, message) -> listener.onPush(member, message),
                 member -> listener.onDisconnect(member));
+    }
+
+    /**
+     * Returns new routes through the servers that these connections lead to.
+     *
+     * @param servers supplies the addresses in use, the preferred one first; must not block
+     */
+    public RelayRoutes relayThrough(Supplier<List<Member>> servers) {
+        return new RelayRoutes(new Tunnel.Credentials(cluster, connectionContext.tls(), token), servers);
+    }
+
+    /** Returns whether new connections to a member go through the home shard. */
+    public boolean isRelayed(Member member) {
+        return connectionContext.relayOf(member) != null;
+    }
+
+    private StreamConnections.Target targetOf(Member member) {
+        return new StreamConnections.Target(member, isRelayed(member));
     }
 
     /** Sets the listener; initially there is none. */
@@ -160,7 +193,7 @@ public final class MemberChannels implements AutoCloseable {
 
     /** New streams use a new connection, for which a load balancer can choose another member. Open streams continue. */
     public void reconnectStreams(Member member) {
-        channels.replace(member);
+        channels.replace(targetOf(member));
     }
 
     private MemberConnection connection(Member member) {
@@ -183,7 +216,7 @@ public final class MemberChannels implements AutoCloseable {
             Metadata headers,
             Consumer<Response> next,
             Consumer<@Nullable Throwable> ended) {
-        ManagedChannel channel = channels.acquire(member);
+        ManagedChannel channel = channels.acquire(targetOf(member));
         return new Stream(
                 start(channel, request, headers, next, ended.andThen(failure -> channels.release(channel))), channel);
     }
@@ -306,11 +339,14 @@ public final class MemberChannels implements AutoCloseable {
         return headers;
     }
 
-    private ManagedChannel open(Member member) {
+    private ManagedChannel open(StreamConnections.Target target) {
         if (closed) {
             throw new IllegalStateException("the connections are closed");
         }
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(member.host(), member.port());
+        Member member = target.member();
+        NettyChannelBuilder builder = target.isRelayed() && relayedStreams != null
+                ? relayedStreams.builderFor(member)
+                : NettyChannelBuilder.forAddress(member.host(), member.port());
         return (grpcTls == null ? builder.usePlaintext() : builder.sslContext(grpcTls))
                 .disableRetry() // each call may append an entry only once
                 .directExecutor()
@@ -326,6 +362,9 @@ public final class MemberChannels implements AutoCloseable {
     public void close() {
         closed = true;
         channels.close();
+        if (relayedStreams != null) {
+            relayedStreams.close();
+        }
         connections.values().forEach(MemberConnection::close);
         timer.shutdownNow();
     }

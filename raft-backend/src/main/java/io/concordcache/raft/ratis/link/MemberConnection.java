@@ -52,6 +52,9 @@ final class MemberConnection {
     private final AtomicBoolean connecting = new AtomicBoolean();
     private final AdaptiveTimeout transferTimeout = new AdaptiveTimeout(0);
     private volatile @Nullable Link link;
+
+    /** The last link that went through the home shard. */
+    private volatile @Nullable Link relayed;
     /** Whether the member runs an older release that does not understand all current requests. */
     private volatile boolean older;
 
@@ -63,6 +66,7 @@ final class MemberConnection {
      *
      * @param tls null for plaintext
      * @param token the token to present to members, or null
+     * @param routes null if connections are always direct
      * @param timer enforces timeouts; must not be blocked
      * @param isClosed whether the node's connections have been closed
      * @param onPush receives a member's unsolicited messages; must not block
@@ -73,11 +77,17 @@ final class MemberConnection {
             LinkCompression compression,
             @Nullable Tls tls,
             @Nullable Secret token,
+            @Nullable RelayRoutes routes,
             ScheduledExecutorService timer,
             Supplier<ClusterId> clusterId,
             BooleanSupplier isClosed,
             BiConsumer<Member, Response> onPush,
-            Consumer<Member> onDisconnect) {}
+            Consumer<Member> onDisconnect) {
+        @Nullable
+        Member relayOf(Member member) {
+            return routes == null ? null : routes.relayOf(member);
+        }
+    }
 
     MemberConnection(Member member, Context context) {
         this.context = context;
@@ -137,6 +147,9 @@ final class MemberConnection {
 
     private void send(Call call) {
         Link to = link;
+        if (to != null && to == relayed && to.isOpen() && context.relayOf(member) == null) {
+            to.close(); // callers resend directly, as after a failover
+        }
         if (to == null || !to.isOpen()) {
             connect();
         } else if (call.via.compareAndSet(null, to)) {
@@ -236,16 +249,47 @@ final class MemberConnection {
         }
     }
 
-    private void openLink() {
-        try {
-            ResponseReceiver receiver = new ResponseReceiver();
-            Link made = Link.connect(
+    private Link newLink(ResponseReceiver receiver) throws IOException {
+        RelayRoutes routes = context.routes;
+        Member home = context.relayOf(member);
+        if (routes == null || home == null) {
+            return Link.connect(
                     InetSocketAddress.createUnresolved(member.host(), member.port()),
                     "concord-answers",
                     context.timer,
                     context.compression,
                     context.tls,
                     receiver);
+        }
+        Tunnel tunnel = routes.newTunnel();
+        try {
+            tunnel.connect(home, member);
+            tunnel.handshake(member);
+            Link made = Link.serve(
+                    tunnel.socket(),
+                    tunnel.innermost(),
+                    "concord-answers",
+                    context.timer,
+                    context.compression,
+                    opened -> receiver);
+            relayed = made;
+            return made;
+        } catch (IOException | RuntimeException e) {
+            tunnel.close();
+            throw e;
+        }
+    }
+
+    private void reportUnreachable() {
+        if (context.routes != null && !context.isClosed.getAsBoolean()) {
+            context.routes.onFailure(member);
+        }
+    }
+
+    private void openLink() {
+        try {
+            ResponseReceiver receiver = new ResponseReceiver();
+            Link made = newLink(receiver);
             receiver.source = made;
             older = false; // it may have been upgraded
             readsNoEnvelope = false;
@@ -266,7 +310,10 @@ final class MemberConnection {
             }
         } catch (IOException | RuntimeException e) {
             connecting.set(false);
-            NotSentException failure = new NotSentException(member + " cannot be reached: " + e.getMessage(), e);
+            reportUnreachable();
+            String ofRelay = context.routes == null ? "" : context.routes.problemOf(member);
+            NotSentException failure =
+                    new NotSentException(member + " cannot be reached: " + e.getMessage() + ofRelay, e);
             boolean wanted = false;
             for (Call call : calls.values()) {
                 if (call.via.get() == null && call.waitsForConnection) {
@@ -284,9 +331,13 @@ final class MemberConnection {
     /** Receives the frames of one connection. */
     private final class ResponseReceiver implements Link.Receiver {
         private volatile @Nullable Link source;
+        private volatile boolean hasResponded;
 
         @Override
         public void received(Link.Kind kind, long id, ByteBuffer body) throws IOException {
+            if (!hasResponded) {
+                hasResponded = true;
+            }
             if (id == Link.UNASKED && kind == Link.Kind.ANSWER) {
                 pushed(body);
                 return;
@@ -333,6 +384,9 @@ final class MemberConnection {
 
         @Override
         public void closed() {
+            if (!hasResponded) {
+                reportUnreachable();
+            }
             context.onDisconnect.accept(member);
             Link ended = source;
             IOException refused = ended == null ? null : ended.failure();

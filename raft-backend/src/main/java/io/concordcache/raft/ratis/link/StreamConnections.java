@@ -13,23 +13,31 @@ import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
  * only that connection reaches their member. Thread-safe.
  */
 final class StreamConnections {
-    private final Function<Member, ManagedChannel> opener;
+    /** @param isRelayed whether the connection goes through the home shard */
+    record Target(Member member, boolean isRelayed) {
+        private String key() {
+            return isRelayed ? "relayed " + member.address() : member.address();
+        }
+    }
 
-    /** The connection for new streams, by address. Guarded by this. */
+    private final Function<Target, ManagedChannel> opener;
+
+    /** The connection for new streams, by address and route. Guarded by this. */
     private final Map<String, ManagedChannel> current = new HashMap<>();
 
     /** For each open connection, its streams, plus one while it is current. Guarded by this. */
     private final Map<ManagedChannel, Integer> references = new HashMap<>();
 
-    StreamConnections(Function<Member, ManagedChannel> opener) {
+    StreamConnections(Function<Target, ManagedChannel> opener) {
         this.opener = opener;
     }
 
     /** Returns the connection for a new stream, which must {@link #release} it. */
-    ManagedChannel acquire(Member member) {
+    ManagedChannel acquire(Target target) {
+        replace(new Target(target.member, !target.isRelayed));
         ManagedChannel channel;
         synchronized (this) {
-            channel = current.computeIfAbsent(member.address(), address -> opener.apply(member));
+            channel = current.computeIfAbsent(target.key(), key -> opener.apply(target));
             references.put(channel, references.getOrDefault(channel, 1) + 1);
         }
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
@@ -49,14 +57,14 @@ final class StreamConnections {
     }
 
     /** Makes the next stream connect again, if there is an established connection. */
-    void replace(Member member) {
+    void replace(Target target) {
         ManagedChannel channel;
         synchronized (this) {
-            channel = current.get(member.address());
+            channel = current.get(target.key());
             if (channel == null || channel.getState(false) != ConnectivityState.READY) {
                 return;
             }
-            current.remove(member.address());
+            current.remove(target.key());
         }
         release(channel);
     }

@@ -296,6 +296,7 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
             this.caller = caller;
             this.buffers = handler.replyBuffers().open(link, caller.address());
             caller.setPushChannel(this::push);
+            caller.setLink(link);
         }
 
         private void push(Response notification) {
