@@ -121,6 +121,19 @@ public final class Footprint {
         return entryBytes(key, entry.valueLength(), entry.expiresAtMillis() != Expiry.NEVER, bounded);
     }
 
+    /** Estimates the heap use of entries on another member, in this many slots of a partition. */
+    public static long estimate(CacheDefinition cache, long entries, long payloadBytes, int slots) {
+        Footprint costs = new Footprint(HeapLayout.COMPRESSED);
+        boolean expires = !cache.expiry().equals(ExpiryRule.ETERNAL);
+        long padded = costs.entryBytes(Bytes.EMPTY, Long.BYTES, expires, cache.isBounded());
+        return payloadBytes + entries * padded + costs.tableBytes(entries, Math.min(entries, slots), cache.isBounded());
+    }
+
+    /** Returns the heap use of the hash tables for entries in this many slots of a partition. */
+    long tableBytes(long entries, long slots, boolean bounded) {
+        return entries * slotBytes(bounded) + slots * SlotMap.TABLE_BYTES;
+    }
+
     /** Whether a hash table that once held {@code peak} entries is worth rebuilding for the {@code size} that it holds now. */
     public static boolean isSparse(long size, long peak) {
         return peak > 4096 && size < peak / 4;

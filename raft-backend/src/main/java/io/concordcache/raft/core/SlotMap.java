@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotMap<V> extends AbstractMap<Bytes, V> {
     /** The heap of a slot's table, beyond what {@link Footprint#slotBytes} counts for its entries. */
-    private static final int TABLE_BYTES = 88;
+    static final int TABLE_BYTES = 88;
 
     private final AtomicReferenceArray<@Nullable Map<Bytes, V>> tables = new AtomicReferenceArray<>(SlotSet.SLOTS);
 

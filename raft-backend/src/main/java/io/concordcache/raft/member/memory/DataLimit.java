@@ -86,6 +86,11 @@ public record DataLimit(long bytes, long peakBytes, String member) {
         return over <= 0 ? 0 : over + share(EVICTION_STEP);
     }
 
+    /** Returns how far a move may fill a data limit if there are entries that could be evicted: safely below the start of eviction. */
+    public static long forMoves(long limitBytes) {
+        return (long) (limitBytes * EVICTION_END);
+    }
+
     boolean hasAmpleSpace(CacheState state) {
         return used(state) < share(EVICTION_END);
     }
@@ -107,7 +112,7 @@ public record DataLimit(long bytes, long peakBytes, String member) {
         return (long) (bytes * share);
     }
 
-    static String format(long bytes) {
+    public static String format(long bytes) {
         return bytes < 1 << 20
                 ? String.format(Locale.ROOT, "%.1f KB", bytes / 1024.0)
                 : String.format(Locale.ROOT, "%.1f MB", bytes / (1024.0 * 1024));
