@@ -69,3 +69,4 @@ data:
     # WHO                           ROLES              CACHES
     certificate  shop               read,write,admin   *
     certificate  concord-0.concord  read,write,admin   *   # the home shard's servers, which are clients of added shards
+    certificate  concord-b-0.concord-b  admin          *   # one line for each added shard, whose servers announce their addresses

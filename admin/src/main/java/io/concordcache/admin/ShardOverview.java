@@ -7,10 +7,10 @@ import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.shard.plan.ClusterView;
 import io.concordcache.raft.shard.plan.SlotPlacement;
 import io.concordcache.raft.shard.route.RoutingStore;
-import io.concordcache.raft.shard.route.ShardConnection;
+import io.concordcache.raft.shard.route.ShardHealthCheck;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.ShardHealth;
 import io.concordcache.raft.store.ShardMetrics;
-import io.concordcache.raft.store.StoreException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -70,10 +70,15 @@ final class ShardOverview {
 
     Map<String, @Nullable Object> toJson() {
         String problem = view.problem();
+        List<ShardHealth> health = store instanceof RoutingStore router
+                ? new ShardHealthCheck(router.directory(), TIMEOUT).evaluate(view.states())
+                : List.of();
         Long slotsToMove = view.isComplete() ? view.missingSlots() : null;
         return Json.object(
                 "shards",
-                view.topology().shards().stream().map(this::toJson).toList(),
+                view.topology().shards().stream()
+                        .map(shard -> toJson(shard, healthOf(shard, health)))
+                        .toList(),
                 "rebalancing",
                 !view.topology().isSettled() || (slotsToMove != null && slotsToMove > 0),
                 "slotsToMove",
@@ -84,18 +89,29 @@ final class ShardOverview {
                 problem.isEmpty() ? null : problem);
     }
 
-    private Map<String, @Nullable Object> toJson(Topology.Shard shard) {
+    private Map<String, @Nullable Object> toJson(Topology.Shard shard, ShardHealth health) {
         ShardState state = view.states().get(shard.id());
         return Json.object(
-                "name", shard.name(),
-                "state", shard.state().name().toLowerCase(Locale.ROOT),
-                "servers", servers(shard),
-                "reachable", state != null,
-                "slots", sum(state, each -> each.partition().owned().size()),
-                "targetSlots", slotsOfAllCaches(view.placement().shareOf(shard.id())),
-                "entries", sum(state, ShardState.PartitionState::entries),
-                "bytes", sum(state, ShardState.PartitionState::bytes),
-                "problem", state == null ? whyUnreachable(shard) : null);
+                "name",
+                shard.name(),
+                "state",
+                shard.state().name().toLowerCase(Locale.ROOT),
+                "servers",
+                servers(shard),
+                "reachable",
+                state != null,
+                "health",
+                health.status().label(),
+                "slots",
+                sum(state, each -> each.partition().owned().size()),
+                "targetSlots",
+                slotsOfAllCaches(view.placement().shareOf(shard.id())),
+                "entries",
+                sum(state, ShardState.PartitionState::entries),
+                "bytes",
+                sum(state, ShardState.PartitionState::bytes),
+                "problem",
+                health.problem());
     }
 
     private List<String> servers(Topology.Shard shard) {
@@ -112,18 +128,21 @@ final class ShardOverview {
                 : state.partitions().stream().mapToLong(figure).sum();
     }
 
-    private String whyUnreachable(Topology.Shard shard) {
-        if (shard.state() == Topology.State.LOST) {
-            return "it is being removed without its data";
+    private ShardHealth healthOf(Topology.Shard shard, List<ShardHealth> checked) {
+        for (ShardHealth each : checked) {
+            if (each.name().equals(shard.name())) {
+                return each;
+            }
         }
-        if (!(store instanceof RoutingStore router)) {
-            return "this admin port does not connect to other shards";
+        if (view.states().containsKey(shard.id())) {
+            return new ShardHealth(shard.name(), ShardHealth.Status.UP, null);
         }
-        ShardConnection connection = router.directory().find(shard.id());
-        StoreException failure = connection == null ? null : connection.failure();
-        return failure == null
-                ? "no response within " + TIMEOUT.toMillis() + " ms"
-                : String.valueOf(failure.getMessage());
+        return new ShardHealth(
+                shard.name(),
+                ShardHealth.Status.UNREACHABLE,
+                shard.state() == Topology.State.LOST
+                        ? "it is being removed without its data"
+                        : "this admin port does not connect to other shards");
     }
 
     private long slotsOfAllCaches(SlotSet slots) {

@@ -301,7 +301,7 @@ function shardRow(shard) {
   const slots = count(shard.slots) + (shard.slots === shard.targetSlots ? '' : ' of ' + count(shard.targetSlots));
   return row(
     element('td', shard.name),
-    element('td', shard.state + (shard.reachable ? '' : ', unreachable'), shard.reachable ? '' : 'role-unreachable'),
+    element('td', shard.state + (shard.health === 'up' ? '' : ', ' + shard.health), shard.health === 'up' ? '' : 'role-unreachable'),
     element('td', shard.servers.join(', '), 'wide'), element('td', slots, 'number'), element('td', count(shard.entries), 'number'),
     element('td', bytes(shard.bytes), 'number'), element('td', shard.problem, 'problem'));
 }

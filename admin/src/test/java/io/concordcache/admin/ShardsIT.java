@@ -251,6 +251,9 @@ class ShardsIT {
         assertThat(json(home.get(PAGES)).get("entries").isJsonNull()).isTrue();
         JsonObject down = shard(json(home.get("/v1/shards")), 1);
         assertThat(down.get("reachable").getAsBoolean()).isFalse();
+        assertThat(down.get("health").getAsString()).isEqualTo("unreachable");
+        assertThat(json(home.get("/health/ready")).get("lastError").getAsString())
+                .contains("shard 'east'");
         assertThat(down.get("problem").getAsString()).isNotBlank();
         await().atMost(PATIENCE).until(() -> metric(home, "concord_rebalance_blocked", "") == 1);
         assertThat(json(home.get("/v1/shards")).get("problem").getAsString()).contains("east");

@@ -3,6 +3,7 @@ package io.concordcache.spring;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Health;
+import io.concordcache.raft.store.ShardHealth;
 import io.concordcache.raft.store.StoreException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -21,13 +22,14 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Auto-configures Actuator's health component {@code concord}, which is up while the store can serve a linearizable
- * read. {@code management.health.concord.enabled=false} disables it.
+ * read, and the shards that it uses serve their slots. {@code management.health.concord.enabled=false} disables it.
  */
 @AutoConfiguration(after = ConcordAutoConfiguration.class)
 @ConditionalOnBean(ConcordCacheManager.class)
 public class ConcordHealthAutoConfiguration {
     private static final String NAME = "concord";
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration SHARDS_TIMEOUT = Duration.ofMillis(500);
 
     /** For Spring. */
     public ConcordHealthAutoConfiguration() {}
@@ -37,11 +39,19 @@ public class ConcordHealthAutoConfiguration {
         boolean isClientWithoutLeader = is.role() == null && is.leader() == null;
         boolean wouldTimeOut = isClientWithoutLeader || store.outage() != null;
         details.put("members", wouldTimeOut ? List.of() : members(store));
+        details.put("shards", wouldTimeOut ? null : shards(store));
         details.put("lag", is.lag());
         details.put("leader", is.leader());
         details.put("lastError", is.lastError());
         details.values().removeIf(Objects::isNull);
         return details;
+    }
+
+    private static @Nullable Map<String, String> shards(CacheStore store) {
+        Map<String, String> shards = new LinkedHashMap<>();
+        ShardHealth.of(store, SHARDS_TIMEOUT)
+                .forEach(shard -> shards.put(shard.name(), shard.status().label()));
+        return shards.isEmpty() ? null : shards;
     }
 
     private static List<String> members(CacheStore store) {

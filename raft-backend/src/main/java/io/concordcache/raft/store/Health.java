@@ -4,6 +4,9 @@ import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ClusterStatus.Role;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,14 +14,15 @@ import org.jspecify.annotations.Nullable;
  * {@code Health.of(store)} and test {@link #healthy}.
  *
  * @param healthy whether a quorum follows a leader, this store has just served a linearizable read, and it has had no
- *     {@linkplain CacheStore#fatalError fatal error}
+ *     {@linkplain CacheStore#fatalError fatal error}. A client that uses a partitioned cache also needs every shard to serve its
+ *     slots; a member does not, because shards wait for each other when they start
  * @param role the role of the member in this JVM, null for a client
  * @param leader the leader's {@linkplain Member#name name}, null if unknown
  * @param lag the number of the leader's log entries that this member has not applied; for a client, that of the slowest
  *     responding member; -1 if unknown
  * @param quorum whether a majority of the voters responds and follows the leader
  * @param leaderUptime how long this member has known the current leader; null if unknown
- * @param lastError why the store is not healthy. For a healthy store it names a member that is unreachable or impaired,
+ * @param lastError why the store is not healthy. For a healthy store it names a member or shard that is unreachable or impaired,
  *     or says that the store is full, and is null otherwise
  */
 public record Health(
@@ -38,6 +42,9 @@ public record Health(
     /** During an outage a member waits only for peers that respond promptly, since they may report the remedy. */
     private static final Duration OUTAGE_TIMEOUT = Duration.ofMillis(30);
 
+    /** How long a member waits for the shards, which do not decide its health; also the least for a client. */
+    private static final Duration SHARDS_TIMEOUT = Duration.ofMillis(300);
+
     /**
      * Gets the status of all members and performs a linearizable read. Blocks for about four seconds at most,
      * regardless of the operation timeout, and for about 30 ms during an {@link CacheStore#outage outage}. A store
@@ -45,13 +52,38 @@ public record Health(
      */
     public static Health of(CacheStore store) {
         StoreMetrics.MemberMetrics member = store.metrics().member();
+        long began = System.nanoTime();
         Health health;
         try {
             health = member == null ? ofClient(store) : ofMember(store, member);
         } catch (StoreException e) {
             health = broken(e);
         }
+        if (health.healthy && store instanceof ShardHealth.Source shards) {
+            boolean areNeeded = member == null && shards.dependsOnShards();
+            Duration left = STEP_TIMEOUT.minusNanos(System.nanoTime() - began);
+            List<ShardHealth> all =
+                    shards.shardHealth(areNeeded && left.compareTo(SHARDS_TIMEOUT) > 0 ? left : SHARDS_TIMEOUT);
+            String problems = health.lastErrorWith(all);
+            health = new Health(
+                    !areNeeded || all.stream().allMatch(shard -> shard.status().serves()),
+                    health.role,
+                    health.leader,
+                    health.lag,
+                    health.quorum,
+                    health.leaderUptime,
+                    problems);
+        }
         return health.withFailure(store.fatalError());
+    }
+
+    private @Nullable String lastErrorWith(List<ShardHealth> shards) {
+        Stream<String> problems = shards.stream()
+                .filter(shard -> shard.problem() != null)
+                .sorted(Comparator.comparing(ShardHealth::status).reversed())
+                .map(shard -> "shard '" + shard.name() + "': " + shard.problem());
+        String all = Stream.concat(problems, Stream.ofNullable(lastError)).collect(Collectors.joining("; "));
+        return all.isEmpty() ? null : all;
     }
 
     private static Health ofMember(CacheStore store, StoreMetrics.MemberMetrics member) {

@@ -102,7 +102,7 @@ public final class LocalCluster implements AutoCloseable {
         return members;
     }
 
-    Path directory(String id) {
+    public Path directory(String id) {
         return parent.resolve(id);
     }
 

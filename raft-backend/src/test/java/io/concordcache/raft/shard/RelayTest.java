@@ -14,6 +14,7 @@ import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
@@ -95,7 +96,9 @@ class RelayTest {
     void servesCallsAndStreams(@TempDir Path directory) {
         RoutingStore store = cache.store();
         assertThat(cache.getAll(TestCache.keys())).doesNotContainNull();
-        assertThat(isRelayed()).isTrue();
+        Health health = Health.of(store);
+        assertThat(health.healthy()).isTrue();
+        assertThat(health.lastError()).contains("shard 'b'", "through the home shard");
         assertThat(store.keys(cache.id(), ReadLevel.LINEARIZABLE)).toIterable().hasSize(TestCache.KEYS);
 
         List<Bytes> heard = new CopyOnWriteArrayList<>();

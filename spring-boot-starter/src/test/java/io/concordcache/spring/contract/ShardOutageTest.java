@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.shard.ShardedCluster;
+import io.concordcache.raft.store.Health;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +40,7 @@ class ShardOutageTest {
             LocalCluster b = cluster.group("b");
             b.stop("b1");
             await().atMost(Duration.ofSeconds(30)).until(application.store()::isDegraded);
+            assertThat(Health.of(application.store()).healthy()).isFalse();
 
             for (Style style : Style.values()) {
                 int down = 0;

@@ -1,5 +1,6 @@
 package io.concordcache.raft.shard.route;
 
+import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
@@ -17,11 +18,28 @@ final class PartitionedCache {
     private final LoadStampHistory stamps;
     private final Set<MergedFeed> feeds = new CopyOnWriteArraySet<>();
 
-    PartitionedCache(SlotRouter router, LoadStampHistory stamps) {
-        this.router = router;
+    /** As the home shard last listed it. */
+    volatile CacheInfo info;
+
+    private volatile boolean used;
+
+    PartitionedCache(CacheInfo info, ShardDirectory directory, LoadStampHistory stamps) {
+        this.info = info;
+        this.router = new SlotRouter(directory, info.id(), info.definition().name());
         this.stamps = stamps;
         this.reads = new RoutedReads(router);
         this.writes = new RoutedWrites(router);
+    }
+
+    void markUsed() {
+        if (!used) {
+            used = true;
+        }
+    }
+
+    /** Returns whether the cache exists, and the application has done more than list it. */
+    boolean isInUse() {
+        return used && !router.isDestroyed();
     }
 
     /** Follows the shards' latest states. Does not block. */

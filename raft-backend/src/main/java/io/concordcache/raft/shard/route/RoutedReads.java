@@ -132,7 +132,12 @@ final class RoutedReads {
 
     /** Returns the sum over all shards, which is approximate while slots move. */
     long size() {
+        SlotRouter.Retry retry = router.retry();
         Map<Long, ShardState> states = router.directory().readAll(router.timeout());
+        while (states.values().stream().anyMatch(ShardState::isSuspended)) {
+            retry.pause(false);
+            states = router.directory().readAll(router.timeout());
+        }
         long size = 0;
         for (ShardConnection shard : router.directory().connections()) {
             ShardState state = states.get(shard.shard().id());
@@ -173,13 +178,18 @@ final class RoutedReads {
             return current.hasNext();
         }
 
+        private @Nullable Partition servedBy(CacheStore store) {
+            ShardState state = store.shardState();
+            return state.isSuspended() ? null : state.partition(partitionId);
+        }
+
         private boolean list(ShardConnection shard) {
             try {
                 CacheStore store = shard.store();
-                Partition before = store.shardState().partition(partitionId);
+                Partition before = servedBy(store);
                 List<Bytes> keys = new ArrayList<>();
                 store.keys(partitionId, ReadLevel.LINEARIZABLE).forEachRemaining(keys::add);
-                Partition after = store.shardState().partition(partitionId);
+                Partition after = servedBy(store);
                 SlotSet listed = after == null ? SlotSet.NONE : left.intersection(after.ownedSince(before));
                 current = keys.stream().filter(listed::containsKey).iterator();
                 left = left.minus(listed);

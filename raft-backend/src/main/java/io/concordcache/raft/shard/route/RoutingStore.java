@@ -25,6 +25,8 @@ import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.ShardHealth;
+import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreObserver;
@@ -35,24 +37,29 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A store that sends the calls on partitioned caches to the shards that own their keys, and everything else to the home shard. It opens no
  * connection and starts no thread until it meets a partitioned cache. Thread-safe.
  */
-public final class RoutingStore implements CacheStore {
+public final class RoutingStore implements CacheStore, ShardHealth.Source {
     /** How often the topology and the slot owners are refreshed. The coordinator waits longer before it fills a new shard. */
     public static final Duration REFRESH_INTERVAL = ShardDirectory.REFRESH_INTERVAL;
 
@@ -60,6 +67,9 @@ public final class RoutingStore implements CacheStore {
     private static final Duration SPREAD_TIMEOUT = Duration.ofSeconds(2);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** How many caches that the home shard no longer has are kept, so that their readers and listeners resume if they return. */
+    private static final int VANISHED_CACHES = 32;
 
     private final CacheStore home;
     private final ShardConnector connector;
@@ -78,7 +88,11 @@ public final class RoutingStore implements CacheStore {
         Collection<PartitionedCache> caches = partitioned.values();
         var unused = directory.onRefresh(() -> {
             caches.forEach(PartitionedCache::update);
-            caches.removeIf(cache -> cache.router.isDestroyed());
+            caches.stream()
+                    .filter(cache -> cache.router.isDestroyed())
+                    .sorted(Comparator.comparingLong(cache -> -cache.router.cacheId()))
+                    .skip(VANISHED_CACHES)
+                    .forEach(caches::remove);
         });
     }
 
@@ -97,12 +111,20 @@ public final class RoutingStore implements CacheStore {
     }
 
     private @Nullable PartitionedCache find(long cacheId) {
-        return partitioned.isEmpty() ? null : partitioned.get(cacheId);
+        PartitionedCache cache = partitioned.isEmpty() ? null : partitioned.get(cacheId);
+        if (cache != null) {
+            cache.markUsed();
+        }
+        return cache;
     }
 
     /** Starts routing a cache, unless it is an ordinary one. A release without shards may have stored the attribute without meaning. */
     private void discover(CacheInfo info) {
-        if (!info.definition().isPartitioned() || partitioned.containsKey(info.id())) {
+        PartitionedCache known = partitioned.get(info.id());
+        if (known != null) {
+            known.info = info;
+        }
+        if (!info.definition().isPartitioned() || (known != null && !known.router.isDestroyed())) {
             return;
         }
         try {
@@ -115,8 +137,7 @@ public final class RoutingStore implements CacheStore {
             }
             throw e;
         }
-        PartitionedCache cache = new PartitionedCache(
-                new SlotRouter(directory, info.id(), info.definition().name()), stamps);
+        PartitionedCache cache = new PartitionedCache(info, directory, stamps);
         Objects.requireNonNullElse(partitioned.putIfAbsent(info.id(), cache), cache)
                 .update();
         directory.refreshAll();
@@ -138,7 +159,7 @@ public final class RoutingStore implements CacheStore {
     /** In a partitioned cache, a command that is routed again after a move may be overtaken by one that was submitted while it waited. */
     @Override
     public CompletableFuture<List<Outcome>> submit(Command command) {
-        PartitionedCache cache = partitioned.isEmpty() ? null : partitioned.get(RoutedWrites.cacheOf(command));
+        PartitionedCache cache = partitioned.isEmpty() ? null : find(RoutedWrites.cacheOf(command));
         return cache == null ? home.submit(command) : cache.submit(command);
     }
 
@@ -163,7 +184,7 @@ public final class RoutingStore implements CacheStore {
         if (command instanceof Command.DestroyCache destroy && find(destroy.cacheId()) != null) {
             return destroy(destroy);
         }
-        PartitionedCache cache = partitioned.isEmpty() ? null : partitioned.get(RoutedWrites.cacheOf(command));
+        PartitionedCache cache = partitioned.isEmpty() ? null : find(RoutedWrites.cacheOf(command));
         return cache == null
                 ? home.execute(command)
                 : Answers.await(cache.submit(command), operationTimeout()).get(0);
@@ -277,8 +298,20 @@ public final class RoutingStore implements CacheStore {
     public boolean isDegraded() {
         return directory.connections().stream().anyMatch(shard -> {
             CacheStore store = shard.storeOrNull();
-            return store == null ? shard.failure() != null : store.outage() != null;
+            return store == null ? shard.failure() != null : (store.outage() != null || shard.isSuspended());
         });
+    }
+
+    @Override
+    public List<ShardHealth> shardHealth(Duration timeout) {
+        return partitioned.isEmpty() && home.metrics().sharding().kind() == ShardMetrics.Kind.NONE
+                ? List.of()
+                : new ShardHealthCheck(directory, timeout).run();
+    }
+
+    @Override
+    public boolean dependsOnShards() {
+        return partitioned.values().stream().anyMatch(PartitionedCache::isInUse);
     }
 
     @Override
@@ -332,7 +365,7 @@ public final class RoutingStore implements CacheStore {
 
     @Override
     public boolean isPartitioned(long cacheId) {
-        return find(cacheId) != null;
+        return partitioned.containsKey(cacheId);
     }
 
     @Override
@@ -346,19 +379,34 @@ public final class RoutingStore implements CacheStore {
 
     @Override
     public @Nullable CacheInfo cache(String name) {
-        return discovered(home.cache(name));
+        return discovered(name, home.cache(name));
     }
 
     @Override
     public @Nullable CacheInfo cache(String name, ReadLevel level) {
-        return discovered(home.cache(name, level));
+        return discovered(name, home.cache(name, level));
     }
 
-    private @Nullable CacheInfo discovered(@Nullable CacheInfo info) {
-        if (info != null) {
-            discover(info);
+    private @Nullable CacheInfo discovered(String name, @Nullable CacheInfo info) {
+        if (info == null) {
+            return forgotten(name::equals).stream().findFirst().orElse(null);
         }
+        discover(info);
         return info;
+    }
+
+    /** Returns the partitioned caches with these names, which the home shard has not listed, if that may be due to a rollback. */
+    private List<CacheInfo> forgotten(Predicate<String> names) {
+        Supplier<List<CacheInfo>> routed = () -> partitioned.values().stream()
+                .filter(cache -> !cache.router.isDestroyed())
+                .map(cache -> cache.info)
+                .filter(info -> names.test(info.definition().name()))
+                .toList();
+        if (routed.get().isEmpty()) {
+            return List.of();
+        }
+        var unused = directory.refreshHome();
+        return routed.get();
     }
 
     @Override
@@ -370,7 +418,12 @@ public final class RoutingStore implements CacheStore {
     public List<CacheInfo> caches() {
         List<CacheInfo> all = home.caches();
         all.forEach(this::discover);
-        return all;
+        if (partitioned.isEmpty()) {
+            return all;
+        }
+        Set<String> listed = all.stream().map(info -> info.definition().name()).collect(Collectors.toSet());
+        return Stream.concat(all.stream(), forgotten(name -> !listed.contains(name)).stream())
+                .toList();
     }
 
     @Override

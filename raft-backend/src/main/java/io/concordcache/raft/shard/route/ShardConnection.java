@@ -72,6 +72,16 @@ public final class ShardConnection implements AutoCloseable {
         return last != null && (shard.id() == Topology.HOME || last.identity().shardId() == shard.id()) ? last : null;
     }
 
+    /** Returns whether the shard's last response said that it is suspended. */
+    boolean isSuspended() {
+        ShardState last = claimedState();
+        return failure == null && last != null && last.isSuspended();
+    }
+
+    boolean isRelayed() {
+        return store instanceof RemoteGroup group && group.isRelayed();
+    }
+
     boolean hasEnded(CacheStore.Subscription subscription) {
         return store instanceof RemoteGroup group && group.hasEnded(subscription);
     }

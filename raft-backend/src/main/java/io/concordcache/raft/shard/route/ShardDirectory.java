@@ -43,7 +43,7 @@ public final class ShardDirectory implements AutoCloseable {
     private volatile List<ShardConnection> connections;
 
     // Guarded by this.
-    private ShardIdentity followed = ShardIdentity.NONE;
+    private long homeId;
     private boolean closed;
 
     /** @param homeStore is not closed with the directory */
@@ -61,7 +61,7 @@ public final class ShardDirectory implements AutoCloseable {
 
     /**
      * Returns the connections to the shards of the last known topology, except lost ones; the home shard's first. The list is the same
-     * instance until they change.
+     * instance until they change. While the home shard is suspended, it keeps the shards that a rollback may have removed.
      */
     public List<ShardConnection> connections() {
         return connections;
@@ -85,11 +85,14 @@ public final class ShardDirectory implements AutoCloseable {
     /** Adapts the connections to the home shard's last state; returns those that it has dropped. */
     private synchronized List<ShardConnection> follow() {
         ShardState state = home.state();
-        if (closed || state == null) {
+        if (closed || state == null || state.identity().isDataShard()) {
             return List.of();
         }
         ShardIdentity identity = state.identity();
-        boolean isSameHome = identity.homeId() == followed.homeId();
+        boolean isSameHome = identity.homeId() == homeId;
+        if (state.isSuspended() && identity.homeId() == 0) {
+            return List.of(); // rolled back to before its first shard
+        }
         List<ShardConnection> gone = new ArrayList<>(connections.subList(1, connections.size()));
         List<ShardConnection> next = new ArrayList<>(List.of(home));
         for (Topology.Shard shard : identity.topology().shards()) {
@@ -99,7 +102,9 @@ public final class ShardDirectory implements AutoCloseable {
             ShardConnection connection = isSameHome ? find(shard.id()) : null;
             if (connection == null
                     || connection.isOutdated(shard)
-                    || Collections.disjoint(shard.servers(), connection.shard().servers())) {
+                    || (!state.isSuspended()
+                            && Collections.disjoint(
+                                    shard.servers(), connection.shard().servers()))) {
                 connection = new ShardConnection(shard, identity, connector, executor, this::refreshed);
                 var unused = connection.refresh();
             }
@@ -107,9 +112,20 @@ public final class ShardDirectory implements AutoCloseable {
             gone.remove(connection);
             next.add(connection);
         }
-        followed = identity;
+        if (state.isSuspended() && isSameHome) {
+            gone.stream()
+                    .filter(each -> mayBeForgotten(each.shard().id(), state))
+                    .forEach(next::add);
+            gone.removeAll(next);
+        }
+        homeId = identity.homeId();
         connections = next.equals(connections) ? connections : List.copyOf(next);
         return gone;
+    }
+
+    private static boolean mayBeForgotten(long shardId, ShardState home) {
+        return home.identity().topology().shard(shardId) == null
+                && !home.registry().removed().contains(shardId);
     }
 
     /** Closing fails the calls in flight with an unknown outcome, so they get time to learn that their slots have moved. */
@@ -178,7 +194,10 @@ public final class ShardDirectory implements AutoCloseable {
         ShardState ofHome = refreshHome();
         long deadline = System.nanoTime() + timeout.toNanos();
         Map<Long, CompletableFuture<@Nullable ShardState>> pending = new TreeMap<>();
-        connections.stream().skip(1).forEach(each -> pending.put(each.shard().id(), each.refresh()));
+        connections.stream()
+                .skip(1)
+                .filter(each -> ofHome.identity().topology().shard(each.shard().id()) != null)
+                .forEach(each -> pending.put(each.shard().id(), each.refresh()));
         Map<Long, ShardState> states = new TreeMap<>(Map.of(Topology.HOME, ofHome));
         pending.forEach((id, future) -> {
             ShardState state = await(future, deadline);

@@ -7,6 +7,7 @@ import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.ShardHealth;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.time.Duration;
@@ -77,7 +78,12 @@ final class SlotRouter {
     private volatile OwnerTable owners = new OwnerTable(List.of());
     private volatile List<Claim> claims = List.of();
     private volatile long changedNanos = System.nanoTime();
+
+    /** Whether the home shard lacks the cache. If a rollback has removed it, the other shards restore it with the same id. */
     private volatile boolean destroyed;
+
+    /** Guarded by this. */
+    private boolean destroyedHere;
 
     /** The connections at the last update. Guarded by this. */
     private List<ShardConnection> shards = List.of();
@@ -115,18 +121,22 @@ final class SlotRouter {
 
     synchronized void markDestroyed() {
         destroyed = true;
+        destroyedHere = true;
         update();
     }
 
     /** Rebuilds the hints from the shards' last states. If two claim a slot, the one that gained slots later owns it. */
     synchronized void update() {
         ShardState home = directory.home().state();
-        destroyed |= home != null && home.find(partitionId()) == null;
+        if (home != null && !destroyedHere) {
+            destroyed = home.find(partitionId()) == null && (destroyed || !home.isSuspended());
+        }
         List<Claim> now = new ArrayList<>();
         List<ShardConnection> connections = directory.connections();
         for (ShardConnection connection : connections) {
             ShardState state = connection.claimedState();
-            Partition partition = state == null || destroyed ? null : state.partition(partitionId());
+            Partition partition =
+                    state == null || state.isSuspended() || destroyed ? null : state.partition(partitionId());
             if (partition != null) {
                 now.add(new Claim(connection, partition.owned(), partition.lastGain()));
             }
@@ -220,7 +230,11 @@ final class SlotRouter {
                     throw failure;
                 }
                 if (!hasOwner && failure != null && !mayBeMoving) {
-                    throw named(shard, failure);
+                    StoreException down = named(shard, failure);
+                    String suspension = suspension();
+                    throw suspension == null
+                            ? down
+                            : new StoreUnavailableException(down.getMessage() + "; " + suspension, down);
                 }
             }
             directory.refreshAllThrottled();
@@ -239,7 +253,19 @@ final class SlotRouter {
             return wait;
         }
 
+        private @Nullable String suspension() {
+            return directory.connections().stream()
+                    .filter(ShardConnection::isSuspended)
+                    .map(shard -> "shard '" + shard.shard().name() + "': " + ShardHealth.AWAITS_CONFIRMATION)
+                    .findFirst()
+                    .orElse(null);
+        }
+
         private StoreUnavailableException unserved(String outcome) {
+            String suspension = suspension();
+            if (suspension != null) {
+                return new StoreUnavailableException(outcome + ": " + suspension);
+            }
             return new StoreUnavailableException(outcome + ": no shard serves a hash slot of the cache '" + name
                     + "', because it is moving or its shard lost data; see: concord shards list");
         }
