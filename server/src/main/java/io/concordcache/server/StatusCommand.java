@@ -80,7 +80,8 @@ final class StatusCommand extends SingleServerCommand {
             return ShardIdentity.NONE;
         }
         try {
-            return server.shardState().identity();
+            ShardIdentity identity = server.shardState().identity();
+            return identity.isDataShard() ? ShardIdentity.NONE : identity;
         } catch (StoreException e) {
             target.printError("warning: added shards, if any, are not shown: " + e.getMessage());
             return ShardIdentity.NONE;

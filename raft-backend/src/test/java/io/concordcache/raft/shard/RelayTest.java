@@ -1,6 +1,7 @@
 package io.concordcache.raft.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.backup.Backup;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,6 +114,22 @@ class RelayTest {
                 AdminClient b = home.connectShard(cluster.group("b").members())) {
             assertThat(b.admin().status().leaderName()).isEqualTo("b1");
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void aShardThatIsDownFailsFastAndReturns() {
+        assertThat(cache.get(ofB)).isNotNull();
+        LocalCluster b = cluster.group("b");
+        b.stop("b1");
+        try {
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThatThrownBy(() -> cache.get(ofB))
+                            .hasMessageContainingAll("shard 'b'", "fail at once"));
+        } finally {
+            b.startMember(b.members().get(0));
+        }
+        await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> cache.get(ofB) != null);
     }
 
     @Test

@@ -8,6 +8,8 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.shard.route.RoutingStore;
+import io.concordcache.raft.shard.route.ShardConnection;
+import io.concordcache.raft.shard.route.ShardDirectory;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.ReadLevel;
 import java.io.IOException;
@@ -57,6 +59,23 @@ class ShardRollbackTest {
                     .isEqualTo(older);
             heard.clear();
             patiently().until(() -> cache.put(key).held() && !heard.isEmpty());
+        }
+    }
+
+    @Test
+    void aNewGroupAtTheSameAddressGetsANewConnection() throws IOException {
+        try (ShardedCluster cluster = ShardedCluster.start("b")) {
+            ShardDirectory directory =
+                    TestCache.create(cluster.connect()).store().directory();
+            ShardConnection before = directory.connections().get(1);
+            assertThat(before.refresh().join()).isNotNull();
+            LocalCluster b = cluster.group("b");
+
+            b.stop("b1");
+            Disks.delete(b.directory("b1"));
+            b.startMember(b.members().get(0));
+
+            patiently().until(() -> directory.connections().get(1), now -> now != before && now.state() != null);
         }
     }
 

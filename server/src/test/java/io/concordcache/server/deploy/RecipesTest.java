@@ -250,6 +250,22 @@ class RecipesTest {
     }
 
     @Test
+    void theHomeShardAdmitsAnAddedShard() throws IOException {
+        assertThat(Recipes.shard("b", "servers.yaml").stream()
+                        .filter(NetworkPolicy.class::isInstance)
+                        .map(policy -> ((NetworkPolicy) policy).getSpec())
+                        .filter(policy ->
+                                policy.getPodSelector().getMatchLabels().equals(Map.of("app", "concord")))
+                        .map(policy -> policy.getIngress()
+                                .get(0)
+                                .getFrom()
+                                .get(0)
+                                .getPodSelector()
+                                .getMatchLabels()))
+                .containsExactly(Map.of("app", "concord-b"));
+    }
+
+    @Test
     void anAddedShardHasItsOwnCertificateFromTheSameIssuer() throws IOException {
         List<HasMetadata> shard = Recipes.shard("b", "servers-tls.yaml");
         CertificateSpec certificate = Recipes.only(Certificate.class, shard).getSpec();

@@ -261,6 +261,7 @@ final class MemberConnection {
                     context.tls,
                     receiver);
         }
+        routes.checkRelayWorks(member);
         Tunnel tunnel = routes.newTunnel();
         try {
             tunnel.connect(home, member);

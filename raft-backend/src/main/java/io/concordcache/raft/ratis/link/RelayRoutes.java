@@ -55,6 +55,15 @@ public final class RelayRoutes {
         return route == null || route.relay != null ? "" : route.problem;
     }
 
+    /** Throws while the last check has failed, so that retries to a server that is down do not load the home shard. */
+    void checkRelayWorks(Member server) throws IOException {
+        Route route = routes.get(server.address());
+        String problem = route == null ? "" : route.problem;
+        if (!problem.isEmpty()) {
+            throw new IOException("there is no direct route" + problem);
+        }
+    }
+
     /** Reports that a connection failed before the server had responded. */
     void onFailure(Member server) {
         routes.computeIfAbsent(server.address(), address -> new Route(server))

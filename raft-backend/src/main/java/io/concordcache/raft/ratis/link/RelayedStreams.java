@@ -109,6 +109,7 @@ final class RelayedStreams implements AutoCloseable {
                 if (home == null) {
                     tunnel.connect(server);
                 } else {
+                    routes.checkRelayWorks(server);
                     tunnel.connect(home, server);
                 }
             } catch (IOException e) {
