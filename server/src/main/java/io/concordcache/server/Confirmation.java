@@ -8,6 +8,11 @@ final class Confirmation {
     @Option(names = "--yes", description = "skip the confirmation prompt")
     private boolean yes;
 
+    /** Returns whether {@code --yes} was given. */
+    boolean isGiven() {
+        return yes;
+    }
+
     /** Prompts on the terminal; without a terminal, requires {@code --yes}. */
     @SuppressWarnings("SystemConsoleNull") // from JDK 22 on a console may exist without a terminal; it reads null
     void confirm(String what) {

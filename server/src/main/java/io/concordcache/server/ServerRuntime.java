@@ -5,7 +5,8 @@ import io.concordcache.admin.AdminSettings;
 import io.concordcache.raft.config.ServerSettings;
 import io.concordcache.raft.management.StoreBean;
 import io.concordcache.raft.member.MemberStore;
-import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.shard.ShardAdmin;
+import io.concordcache.raft.shard.ShardAnnouncer;
 import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.raft.shard.ShardCoordinator;
 import io.concordcache.raft.shard.route.RoutingStore;
@@ -25,6 +26,7 @@ final class ServerRuntime implements AutoCloseable {
     // Guarded by this.
     private @Nullable RoutingStore router;
     private @Nullable ShardCoordinator coordinator;
+    private @Nullable ShardAnnouncer announcer;
     private @Nullable AdminServer admin;
     private StoreBean.@Nullable Registration bean;
     private boolean closing;
@@ -43,8 +45,8 @@ final class ServerRuntime implements AutoCloseable {
     @Nullable
     MemberStore start(ServerSettings settings) {
         try {
-            MemberStore started = MemberStore.start(
-                    settings.member(), settings::definition, opened -> opened(opened, settings.member()));
+            MemberStore started =
+                    MemberStore.start(settings.member(), settings::definition, opened -> opened(opened, settings));
             return isClosing() ? null : started;
         } catch (StartException | StoreException e) {
             if (isClosing()) {
@@ -54,12 +56,14 @@ final class ServerRuntime implements AutoCloseable {
         }
     }
 
-    private synchronized void opened(MemberStore opened, MemberSettings settings) {
+    private synchronized void opened(MemberStore opened, ServerSettings settings) {
         if (closing) {
             throw new StartException("the server is shutting down");
         }
-        router = new RoutingStore(opened, ShardClients.connectorOf(settings));
-        coordinator = ShardCoordinator.start(opened, settings);
+        router = new RoutingStore(opened, ShardClients.connectorOf(settings.member()));
+        coordinator = ShardCoordinator.start(opened, settings.member());
+        announcer = ShardAnnouncer.start(opened, settings.member(), settings.shardName(), settings.shardHome());
+        opened.onShardChange(new ShardAdmin(router));
         admin = adminSettings == null ? null : AdminServer.start(router, adminSettings);
         bean = StoreBean.register(opened);
     }
@@ -87,6 +91,9 @@ final class ServerRuntime implements AutoCloseable {
             }
             if (bean != null) {
                 bean.close();
+            }
+            if (announcer != null) {
+                announcer.close();
             }
             if (coordinator != null) {
                 coordinator.close();

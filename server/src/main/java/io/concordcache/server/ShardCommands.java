@@ -5,6 +5,7 @@ import io.concordcache.raft.shard.ShardAdmin;
 import io.concordcache.raft.shard.plan.ClusterView;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.ShardChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
@@ -16,6 +17,8 @@ import picocli.CommandLine.Parameters;
 
 /** The {@code concord shards} commands. */
 final class ShardCommands {
+    private static final String EVICT = "let a full shard evict entries of any cache to make room for its new slots";
+
     private ShardCommands() {}
 
     @Command(
@@ -76,12 +79,40 @@ final class ShardCommands {
         }
     }
 
+    /** A change that can lose data. A server of the home shard checks it, and says what would be lost. */
+    abstract static class CheckedCommand extends ChangeCommand {
+        @Mixin
+        private DestructiveOptions options;
+
+        @picocli.CommandLine.Spec
+        private picocli.CommandLine.Model.CommandSpec spec;
+
+        /** Returns false after a dry run. */
+        final boolean apply(ShardAdmin admin, ShardChange change) {
+            boolean isLossless = change.kind() == ShardChange.Kind.REMOVE;
+            if ((!isLossless || spec.commandLine().getParseResult().hasMatchedOption("--dry-run"))
+                    && !options.approve(target, () -> describe(admin.changeShards(change.asDryRun())))) {
+                return false;
+            }
+            List<String> effects = admin.changeShards(change);
+            if (!isLossless) {
+                target.printError("this will " + describe(effects));
+            }
+            return true;
+        }
+
+        private static String describe(List<String> effects) {
+            return effects.isEmpty() ? "lose nothing" : String.join(", and ", effects);
+        }
+    }
+
     @Command(
             name = "add",
             description = {
                 "Adds a shard, and moves its share of the partitioned caches to it.",
                 "Start its servers first, as a cluster of their own with the same cluster name and empty directories.",
-                "The move continues if the command is interrupted. Also cancels a removal in progress."
+                "The move continues if the command is interrupted. Also cancels a removal in progress,",
+                "and changes the addresses of an existing shard."
             },
             footerHeading = "%nExamples:%n",
             footer = "  concord shards add s2 d:7800,e:7800,f:7800")
@@ -99,7 +130,8 @@ final class ShardCommands {
 
         @Override
         int run(RoutingStore store, ShardAdmin admin) {
-            admin.add(name, members);
+            admin.changeShards(ShardChange.addition(name, members))
+                    .forEach(warning -> target.printError("warning: " + warning));
             return finish(store, admin, this::isAdded);
         }
 
@@ -121,7 +153,7 @@ final class ShardCommands {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  concord shards remove s2", "  concord shards remove s2 --lost --yes"})
-    static final class ShardsRemove extends ChangeCommand {
+    static final class ShardsRemove extends CheckedCommand {
         @Parameters(paramLabel = "NAME", description = "the shard's name")
         private String name;
 
@@ -130,21 +162,16 @@ final class ShardCommands {
                 description = "remove a shard whose servers are permanently lost, without its entries")
         private boolean lost;
 
-        @Mixin
-        private Confirmation confirmation;
-
-        @Override
-        public Integer call() {
-            if (lost) {
-                confirmation.confirm("remove the shard '" + name + "' and lose its entries; if its servers are still"
-                        + " running, they may serve stale entries");
-            }
-            return super.call();
-        }
+        @Option(names = "--evict", description = EVICT)
+        private boolean evict;
 
         @Override
         int run(RoutingStore store, ShardAdmin admin) {
-            ClusterView view = admin.view(lost ? store.operationTimeout() : Duration.ZERO);
+            if (lost && evict) {
+                throw new IllegalArgumentException(
+                        "--lost moves no entries, so --evict has no effect; give one of them");
+            }
+            ClusterView view = admin.view(Duration.ZERO);
             Topology.Shard shard = view.topology().shard(name);
             if (shard == null) {
                 throw new Main.NotFoundException("there is no shard '" + name + "'; the shards are "
@@ -152,13 +179,9 @@ final class ShardCommands {
                                 .map(Topology.Shard::name)
                                 .toList());
             }
-            if (!lost) {
-                admin.remove(name);
-            } else if (shard.id() != Topology.HOME && view.states().containsKey(shard.id())) {
-                throw new IllegalArgumentException(
-                        "the shard '" + name + "' responds, so it is not lost; remove it without --lost");
-            } else {
-                admin.abandon(name);
+            ShardChange.Kind keeping = evict ? ShardChange.Kind.REMOVE_EVICTING : ShardChange.Kind.REMOVE;
+            if (!apply(admin, ShardChange.of(lost ? ShardChange.Kind.REMOVE_LOST : keeping, name))) {
+                return 0;
             }
             return finish(store, admin, now -> isRemoved(now.topology().shard(shard.id())));
         }
@@ -174,22 +197,16 @@ final class ShardCommands {
 
     @Command(
             name = "repair",
-            description = "Recreates, empty, the slots that have no owner or several after a shard lost its data.",
+            description = "Recreates, empty, the slots of which no shard has a copy after one lost its data.",
             footerHeading = "%nExamples:%n",
-            footer = "  concord shards repair --yes")
-    static final class ShardsRepair extends ChangeCommand {
-        @Mixin
-        private Confirmation confirmation;
-
-        @Override
-        public Integer call() {
-            confirmation.confirm("permanently discard the entries of all slots that have no owner or several");
-            return super.call();
-        }
+            footer = {"  concord shards repair --dry-run", "  concord shards repair --yes"})
+    static final class ShardsRepair extends CheckedCommand {
 
         @Override
         int run(RoutingStore store, ShardAdmin admin) {
-            admin.repair();
+            if (!apply(admin, ShardChange.of(ShardChange.Kind.REPAIR, ""))) {
+                return 0;
+            }
             return finish(store, admin, view -> !view.topology().repair());
         }
     }
@@ -207,8 +224,14 @@ final class ShardCommands {
                         + " entries may expire early by the difference")
         private @Nullable Boolean allowClockSkew;
 
+        @Option(names = "--evict", description = EVICT)
+        private boolean evict;
+
         @Override
         int run(RoutingStore store, ShardAdmin admin) {
+            if (evict) {
+                admin.allowEviction();
+            }
             if (allowClockSkew != null) {
                 admin.allowClockSkew(allowClockSkew);
             }

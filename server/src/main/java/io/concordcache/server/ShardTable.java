@@ -29,7 +29,10 @@ final class ShardTable {
             ShardState state = view.states().get(shard.id());
             rows.add(RecordPrinter.row(
                     "shard", shard.name(),
-                    "state", shard.state().name().toLowerCase(Locale.ROOT),
+                    "state",
+                            state != null && state.isSuspended()
+                                    ? "unconfirmed"
+                                    : shard.state().name().toLowerCase(Locale.ROOT),
                     "servers", String.join(",", servers(shard)),
                     "slots", state == null ? null : slots(shard),
                     "entries", state == null ? null : sum(state, ShardState.PartitionState::entries),

@@ -29,6 +29,10 @@ public record CliOption(
             names.add("--limit-" + key.substring(LIMITS.length()).replace('.', '-'));
         } else if (key.equals(SettingTable.TLS.key())) {
             names.add("--tls");
+        } else if (key.equals(SettingTable.SHARD_NAME.key())) {
+            names.add("--shard");
+        } else if (key.equals(SettingTable.SHARD_HOME.key())) {
+            names.add("--home");
         }
         String unit = setting.type().unit();
         String about = setting.description().split("[.:;]( |$)", 2)[0].replace("`", "");

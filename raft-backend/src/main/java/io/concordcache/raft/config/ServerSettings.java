@@ -1,6 +1,7 @@
 package io.concordcache.raft.config;
 
 import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import java.util.ArrayList;
@@ -19,9 +20,16 @@ import org.jspecify.annotations.Nullable;
  * @param admin the address of the admin port, or null for none
  * @param adminRequiresCertificate whether callers of the admin port must present a certificate
  * @param all all settings, including those of caches
+ * @param shardName the name under which the members register as a shard, or null
+ * @param shardHome servers of the home shard; may be empty
  */
 public record ServerSettings(
-        MemberSettings member, @Nullable HostPort admin, boolean adminRequiresCertificate, ConcordSettings all) {
+        MemberSettings member,
+        @Nullable HostPort admin,
+        boolean adminRequiresCertificate,
+        ConcordSettings all,
+        @Nullable String shardName,
+        List<Member> shardHome) {
     private static final String DEFAULT_ADDRESS = "127.0.0.1:7800";
     private static final Pattern NO_TIME = Pattern.compile("0+\\s*(ms|s|m|h|d)");
 
@@ -107,12 +115,24 @@ public record ServerSettings(
         if (!namesThisServer(clientValues.get(SettingTable.SERVERS.key()), member)) {
             clientValues.values().forEach(ignored::add);
         }
+        String shard = value(byKey, SettingTable.SHARD_NAME);
+        List<Member> home = value(byKey, SettingTable.SHARD_HOME);
+        if (shard != null && home == null) {
+            throw new ConfigurationException(
+                    "shard.name needs shard.home, the servers of the home shard to register with");
+        }
+        if (shard != null && (!Topology.isShardName(shard) || Topology.INITIAL.shard(shard) != null)) {
+            throw new ConfigurationException(
+                    "shard.name is invalid: " + Topology.NAME_RULE + ". Servers of the home shard have none");
+        }
         ignored.warn();
         return new ServerSettings(
                 member,
                 value(byKey, SettingTable.ADMIN),
                 Objects.equals(value(byKey, SettingTable.ADMIN_CLIENT_CERTIFICATE), "required"),
-                settings);
+                settings,
+                shard,
+                home == null ? List.of() : home);
     }
 
     /** Returns the definition that these settings give a cache that a client or a command creates or opens. */

@@ -492,6 +492,21 @@ final class SettingTable {
                             + " and `access.file`.")
             .onlyFor(Set.of(NodeRole.SERVER));
 
+    static final Setting<String> SHARD_NAME = Setting.of(
+                    "shard.name",
+                    SettingType.text("name", "b").orWord("none", null),
+                    null,
+                    "The name under which this server's members register as an added shard. Needs `shard.home`.")
+            .onlyFor(Set.of(NodeRole.SERVER));
+
+    static final Setting<List<Member>> SHARD_HOME = Setting.of(
+                    "shard.home",
+                    SettingType.members().orWord("none", null),
+                    null,
+                    "Servers of the home shard, for a server of an added shard. The shard registers there, and rejoins them"
+                            + " if they have moved or lost their data.")
+            .onlyFor(Set.of(NodeRole.SERVER));
+
     static final Setting<String> ADMIN_CLIENT_CERTIFICATE = Setting.of(
                     "admin-client-certificate",
                     SettingType.choiceOf("word", "required", "optional"),
@@ -721,6 +736,8 @@ final class SettingTable {
             CONNECTION_LIMIT,
             ADDRESS_LIMIT,
             CACHE_LIMIT,
+            SHARD_NAME,
+            SHARD_HOME,
             ADMIN,
             ADMIN_CLIENT_CERTIFICATE,
             ALLOWED_CLASSES,

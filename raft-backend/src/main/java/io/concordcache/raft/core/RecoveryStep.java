@@ -20,11 +20,14 @@ public sealed interface RecoveryStep extends ShardCommand {
         }
     }
 
-    /** Ends the suspension with this timestamp. */
+    /**
+     * Ends the suspension with this timestamp. A home shard's topology version jumps to the time in seconds, past the versions and shard
+     * ids that a rollback may have lost.
+     */
     record Confirm(long epoch, long suspension) implements RecoveryStep {
         @Override
         public Outcome applyTo(ShardLedger ledger, long stamp, List<Change> changes) {
-            return ledger.recovery().confirm(this);
+            return ledger.recovery().confirm(this, stamp);
         }
     }
 

@@ -70,9 +70,16 @@ final class ShardRecovery {
         return identity().epoch() == epoch && suspension != 0 && current.suspension() == suspension;
     }
 
-    Outcome confirm(RecoveryStep.Confirm step) {
+    Outcome confirm(RecoveryStep.Confirm step, long stamp) {
         if (!isSuspendedIn(step.epoch(), step.suspension())) {
             return FAILED;
+        }
+        ShardIdentity now = identity();
+        if (now.shardId() == Topology.HOME) {
+            Topology known = now.topology();
+            long version = Math.max(known.version() + 1, Stamp.millis(stamp) / 1_000);
+            Topology next = new Topology(version, known.shards(), known.repair(), known.allowClockSkew());
+            state.shards().restore(new ShardIdentity(now.homeId(), Topology.HOME, now.epoch(), next, ""));
         }
         set(current.withSuspension(0));
         return HELD;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version incremented by each change
  * @param shards the home shard first
- * @param repair whether an operator has asked to recreate, empty, the slots that have no owner or several
+ * @param repair whether an operator has asked to recreate, empty, the slots that have no owner
  * @param allowClockSkew whether slots may move between shards whose clocks differ
  */
 public record Topology(long version, List<Shard> shards, boolean repair, boolean allowClockSkew) {
@@ -18,6 +18,14 @@ public record Topology(long version, List<Shard> shards, boolean repair, boolean
     /** The topology of a cluster to which no shard was ever added. */
     public static final Topology INITIAL =
             new Topology(0, List.of(new Shard(HOME, "home", List.of(), State.ACTIVE)), false, false);
+
+    /** Describes {@link #isShardName}. */
+    public static final String NAME_RULE =
+            "a shard's name has 1 to 63 letters, digits, dots, hyphens and underscores, and starts with a letter or digit";
+
+    public static boolean isShardName(String name) {
+        return name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+    }
 
     public Topology {
         shards = List.copyOf(shards);

@@ -1,144 +1,175 @@
 package io.concordcache.raft.shard;
 
-import io.concordcache.raft.core.Command;
+import static io.concordcache.raft.shard.TopologyEditor.refused;
+
 import io.concordcache.raft.core.FeatureLevel;
-import io.concordcache.raft.core.ShardCommand;
-import io.concordcache.raft.core.ShardIdentity;
-import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.shard.plan.ChangeEffects;
 import io.concordcache.raft.shard.plan.ClusterView;
 import io.concordcache.raft.shard.plan.TopologyChanges;
 import io.concordcache.raft.shard.route.RoutingStore;
-import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
-import io.concordcache.raft.store.StartException;
-import io.concordcache.raft.store.StoreException;
-import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.ShardChange;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 
 /**
  * Inspects and changes the shards of a cluster. A change returns once it is recorded; the coordinator on the home shard's leader carries it
  * out. Thread-safe. Methods block, and throw a {@link StoreException} that says why a change is refused or the home shard does not respond.
  */
-public final class ShardAdmin {
-    private static final int ATTEMPTS = 10;
-
+public final class ShardAdmin implements ShardChange.Handler {
     private final RoutingStore store;
+    private final TopologyEditor editor;
 
     public ShardAdmin(RoutingStore store) {
         this.store = store;
+        this.editor = new TopologyEditor(store);
     }
 
     /** Returns the topology, and the states of the shards that respond within the timeout. */
     public ClusterView view(Duration timeout) {
-        Map<Long, ShardState> states = store.directory().readAll(timeout);
-        requireHome(Objects.requireNonNull(states.get(Topology.HOME)).identity());
-        return ClusterView.of(states);
+        return editor.view(timeout);
     }
 
-    /** Adds a running, empty Raft group with the same cluster name. Repeating the call changes nothing. */
+    /**
+     * Adds a running, empty Raft group with the same cluster name, or changes a shard's addresses. Repeating the call changes nothing.
+     */
     public void add(String name, List<Member> servers) {
-        List<String> addresses = servers.stream().map(Member::address).toList();
-        change(now -> now.version() == 0 ? now.next(now.shards()) : now); // gives the home shard its id
-        ShardIdentity home = homeIdentity();
-        if (!TopologyChanges.add(home.topology(), name, addresses).equals(home.topology())
-                && home.topology().shard(name) == null) {
-            checkCandidate(home, new Topology.Shard(1, name, addresses, Topology.State.JOINING));
-        }
-        change(now -> TopologyChanges.add(now, name, addresses));
-    }
-
-    private void checkCandidate(ShardIdentity home, Topology.Shard shard) {
-        String refusal = "the shard '" + shard.name() + "' was not added: ";
-        ShardState state;
-        try (CacheStore candidate = store.connector().connect(shard)) {
-            state = candidate.shardState();
-        } catch (StartException | StoreException e) {
-            throw new RequestRejectedException(Reason.PARTITIONED, refusal + e.getMessage());
-        }
-        ShardIdentity other = state.identity();
-        Topology.Shard same = other.homeId() == home.homeId() ? home.topology().shard(other.shardId()) : null;
-        String why = null;
-        if (same != null) {
-            why = "are already the shard '" + same.name() + "' of this cluster";
-        } else if (other.shardId() != ShardIdentity.UNCLAIMED) {
-            why = (other.homeId() == home.homeId()
-                            ? "were removed from this cluster while they were down"
-                            : "belong to another cluster")
-                    + "; start them with empty data directories";
-        } else if (state.ordinaryCaches() > 0) {
-            why = "hold caches of their own, so they are another cluster; start them with empty data directories";
-        } else if (state.level() < FeatureLevel.PARTITIONED_CACHES) {
-            why = "are at feature level " + state.level() + "; run 'concord upgrade finalize' on them";
-        }
-        if (why != null) {
-            throw new RequestRejectedException(
-                    Reason.PARTITIONED, refusal + "the servers " + shard.servers() + " " + why);
-        }
+        changeShards(ShardChange.addition(name, servers));
     }
 
     /** Moves a shard's slots to the others, and then removes it. */
     public void remove(String name) {
-        change(now -> TopologyChanges.remove(now, name));
+        changeShards(ShardChange.of(ShardChange.Kind.REMOVE, name));
     }
 
-    /** Removes a shard without its data. Its servers must be stopped for good, or they could serve stale entries. */
+    /** Removes a shard without its data. Its servers must be stopped for good. */
     public void abandon(String name) {
-        change(now -> TopologyChanges.abandon(now, name));
+        changeShards(ShardChange.of(ShardChange.Kind.REMOVE_LOST, name));
     }
 
-    /** Recreates, empty, the slots that have no owner or several after a shard lost data. All shards must respond. */
+    /** Recreates, empty, the slots of which no shard has a copy. All shards must respond. */
     public void repair() {
-        ClusterView view = view(store.operationTimeout());
-        if (view.topology().repair()) {
-            return;
-        }
-        for (Topology.Shard shard : view.topology().shards()) {
-            if (shard.state() != Topology.State.LOST && !view.states().containsKey(shard.id())) {
-                throw new RequestRejectedException(
-                        Reason.PARTITIONED,
-                        "nothing was repaired: the shard '" + shard.name()
-                                + "' does not respond; start its servers, or run:" + " concord shards remove "
-                                + shard.name() + " --lost");
-            }
-        }
-        change(TopologyChanges::repair);
+        changeShards(ShardChange.of(ShardChange.Kind.REPAIR, ""));
     }
 
     /** Sets whether slots may move between shards whose clocks differ by more than a second. */
     public void allowClockSkew(boolean allow) {
-        change(now -> TopologyChanges.allowClockSkew(now, allow));
+        editor.change(now -> TopologyChanges.allowClockSkew(now, allow));
     }
 
-    private ShardIdentity homeIdentity() {
-        ShardIdentity identity = store.home().shardState().identity();
-        requireHome(identity);
-        return identity;
+    /** Lets moves evict entries to make room, until the shards are balanced. */
+    public void allowEviction() {
+        requireEvictionSupport(view(store.operationTimeout()));
+        editor.execute(new RecoveryStep.AllowEviction(true));
     }
 
-    private static void requireHome(ShardIdentity identity) {
-        if (identity.isDataShard()) {
-            throw new RequestRejectedException(
-                    Reason.PARTITIONED, "these servers are an added shard; connect to the servers of the home shard");
-        }
-    }
-
-    private void change(UnaryOperator<Topology> decide) {
-        for (int i = 0; i < ATTEMPTS; i++) {
-            Topology now = homeIdentity().topology();
-            Topology next = decide.apply(now);
-            if (next.equals(now)
-                    || store.execute(new Command.Sharding(new ShardCommand.SetTopology(next)))
-                            .held()) {
-                return;
+    private static void requireEvictionSupport(ClusterView view) {
+        for (Topology.Shard shard : view.reachable()) {
+            if (view.state(shard.id()).level() < FeatureLevel.SHARD_RECOVERY) {
+                throw refused("--evict needs feature level " + FeatureLevel.SHARD_RECOVERY
+                        + "; run 'concord upgrade finalize' on the shard '" + shard.name() + "'");
             }
         }
-        throw new StoreUnavailableException("not changed: other operators keep changing the shards; retry");
+    }
+
+    /** A client leaves the change to a server, which may reach shards that the client does not. */
+    @Override
+    public List<String> changeShards(ShardChange change) {
+        if (store.home() instanceof ShardChange.Handler server) {
+            try {
+                return server.changeShards(change);
+            } catch (RequestRejectedException e) {
+                if (e.reason() != Reason.NOT_UNDERSTOOD) { // otherwise it is embedded, or runs release 0.3.0
+                    throw e;
+                }
+            }
+        }
+        return switch (change.kind()) {
+            case ADD ->
+                change.isDryRun() ? List.of() : new ShardAddition(editor, change.name(), change.servers()).run();
+            case REMOVE, REMOVE_EVICTING -> checkedRemove(change);
+            case REMOVE_LOST -> checkedAbandon(change);
+            case REPAIR -> checkedRepair(change);
+        };
+    }
+
+    private List<String> checkedRemove(ShardChange change) {
+        ClusterView view = view(store.operationTimeout());
+        Topology after = TopologyChanges.remove(view.topology(), change.name());
+        List<String> effects = new ArrayList<>(
+                List.of(ChangeEffects.ofRemoval(view, Objects.requireNonNull(after.shard(change.name())))));
+        List<String> shortfalls = RemovalCapacity.shortfalls(store, view, after);
+        boolean mayEvict = change.kind() == ShardChange.Kind.REMOVE_EVICTING;
+        if (mayEvict) {
+            requireEvictionSupport(view);
+            shortfalls.forEach(shortfall -> effects.add("evict entries of any cache, because " + shortfall));
+        } else if (!shortfalls.isEmpty() && !after.equals(view.topology())) {
+            throw refused(
+                    "the shard '" + change.name() + "' was not removed: " + String.join("; ", shortfalls)
+                            + ". Raise memory.max, add a shard or remove entries first; with --evict, entries of any cache are evicted to make room");
+        }
+        if (!change.isDryRun()) {
+            editor.change(now -> TopologyChanges.remove(now, change.name()));
+            if (mayEvict) {
+                editor.execute(new RecoveryStep.AllowEviction(true));
+            }
+        }
+        return effects;
+    }
+
+    private List<String> checkedAbandon(ShardChange change) {
+        ClusterView view = view(store.operationTimeout());
+        Topology after = TopologyChanges.abandon(view.topology(), change.name());
+        Topology.Shard shard = Objects.requireNonNull(after.shard(change.name()));
+        if (view.states().containsKey(shard.id())) {
+            throw refused("the shard '" + shard.name() + "' responds, so it is not lost; remove it without --lost");
+        }
+        Member survivor =
+                store.connector().survivor(shard, view.home().registry().group(shard.id()));
+        if (survivor != null) {
+            throw refused("the server " + survivor.address() + " of the shard '" + shard.name()
+                    + "' responds, so it is not lost. Start the"
+                    + " shard's other servers, or if they are gone for good, run: concord members recover --servers "
+                    + survivor.address());
+        }
+        List<String> effects = new ArrayList<>(List.of("remove the shard '" + shard.name() + "' without its data"));
+        effects.addAll(ChangeEffects.ofRepair(view));
+        absent(view, after)
+                .forEach(other -> effects.add(
+                        "wait for the shard '" + other + "', whose slots are counted here but kept if it returns"));
+        if (!change.isDryRun()) {
+            editor.change(now -> TopologyChanges.abandon(now, change.name()));
+        }
+        return effects;
+    }
+
+    private List<String> checkedRepair(ShardChange change) {
+        ClusterView view = view(store.operationTimeout());
+        List<String> absent = absent(view, view.topology());
+        if (!absent.isEmpty() && !view.topology().repair()) {
+            throw refused("nothing was repaired: the shard '" + absent.get(0)
+                    + "' does not respond, and may have the missing slots. Start its"
+                    + " servers; if they run at new addresses, run: concord shards add " + absent.get(0)
+                    + " HOST:PORT,...");
+        }
+        if (!change.isDryRun()) {
+            editor.change(TopologyChanges::repair);
+        }
+        return ChangeEffects.ofRepair(view);
+    }
+
+    /** Returns the names of the shards that have neither responded nor been declared lost. */
+    private static List<String> absent(ClusterView view, Topology topology) {
+        return topology.shards().stream()
+                .filter(shard ->
+                        shard.state() != Topology.State.LOST && !view.states().containsKey(shard.id()))
+                .map(Topology.Shard::name)
+                .toList();
     }
 }

@@ -8,7 +8,6 @@ import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.shard.route.ShardConnector;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
-import java.time.Duration;
 import java.util.List;
 
 /** Opens the stores of a cluster that may have several shards. */
@@ -27,16 +26,7 @@ public final class ShardClients {
 
     /** Returns a connector with which a server reaches the other shards, as a client with its own certificate. */
     public static ShardConnector connectorOf(MemberSettings member) {
-        return shard -> ClientStore.connectShard(
-                shard.name(),
-                new ClientSettings(
-                        member.clusterName(),
-                        servers(shard),
-                        member.security().tls(),
-                        null,
-                        member.operationTimeout(),
-                        member.limits(),
-                        Duration.ZERO));
+        return new ServerConnector(member);
     }
 
     private static List<Member> servers(Topology.Shard shard) {

@@ -2,8 +2,12 @@ package io.concordcache.raft.shard;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.ShardIdentity;
+import io.concordcache.raft.core.ShardRegistry;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.Topology;
@@ -21,12 +25,15 @@ import io.concordcache.raft.shard.route.ShardConnector;
 import io.concordcache.raft.shard.route.ShardDirectory;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterStatus;
+import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -57,6 +64,12 @@ public final class ShardCoordinator implements AutoCloseable {
     /** How often the stored addresses of the shards are compared with their members. */
     private static final Duration ADDRESS_INTERVAL = Duration.ofSeconds(10);
 
+    /** How long a suspended home shard waits for the announcements of shards that it has forgotten. */
+    private static final Duration ANNOUNCEMENT_GRACE = Duration.ofSeconds(3);
+
+    /** The same, if it was recovered and knows no shard that could name the others. */
+    private static final Duration RECOVERY_GRACE = Duration.ofSeconds(30);
+
     private final CacheStore home;
     private final Supplier<@Nullable ShardState> leadingState;
     private final ShardConnector connector;
@@ -69,8 +82,11 @@ public final class ShardCoordinator implements AutoCloseable {
     private List<Object> checked = List.of();
     private long nextCheckNanos = System.nanoTime();
     private long nextAddressCheckNanos = System.nanoTime();
+    private final Set<Topology.Shard> silent = new HashSet<>();
     private long joiningVersion = -1;
     private long joiningSinceNanos;
+    private long suspension;
+    private long suspendedSinceNanos;
 
     private ShardCoordinator(CacheStore home, Supplier<@Nullable ShardState> leadingState, ShardConnector connector) {
         this.home = home;
@@ -78,7 +94,7 @@ public final class ShardCoordinator implements AutoCloseable {
         this.connector = connector;
     }
 
-    /** Starts the coordinator of a server. It is idle unless the server leads a home shard with added shards. */
+    /** Starts the coordinator of a server. It is idle unless the server leads a home shard. */
     public static ShardCoordinator start(MemberStore server, MemberSettings settings) {
         return start(server, server::leadingShardState, ShardClients.connectorOf(settings));
     }
@@ -86,7 +102,7 @@ public final class ShardCoordinator implements AutoCloseable {
     /**
      * Starts a coordinator on any store.
      *
-     * @param leadingState supplies the local state without blocking; null unless this server leads a home shard
+     * @param leadingState supplies the local state without blocking; null unless this server is the leader
      */
     public static ShardCoordinator start(
             CacheStore home, Supplier<@Nullable ShardState> leadingState, ShardConnector connector) {
@@ -109,11 +125,14 @@ public final class ShardCoordinator implements AutoCloseable {
     private Duration step() {
         try {
             ShardState local = leadingState.get();
-            if (local == null
-                    || local.identity().isDataShard()
-                    || (local.identity().topology().shards().size() == 1
-                            && local.identity().topology().isSettled())) {
+            if (local == null || local.identity().isDataShard()) {
                 disconnect();
+                return STANDBY_INTERVAL;
+            }
+            if (local.identity().topology().shards().size() == 1
+                    && local.identity().topology().isSettled()) {
+                disconnect();
+                superviseAlone(local);
                 return STANDBY_INTERVAL;
             }
             List<Object> wanted = wanted(local);
@@ -131,9 +150,48 @@ public final class ShardCoordinator implements AutoCloseable {
         return REMOTE_INTERVAL;
     }
 
-    /** Returns what operators and applications decide: the topology, the caches and their bounds. */
-    private static List<Object> wanted(ShardState home) {
-        List<Object> wanted = new ArrayList<>(List.of(home.identity().topology()));
+    /** A home shard needs confirmation before it has added shards too, because it may be rolled back to that time. */
+    private void superviseAlone(ShardState local) {
+        ShardIdentity identity = local.identity();
+        ShardRegistry wanted = local.registry().withGroups(Map.of(Topology.HOME, local.group()));
+        if (local.isSuspended()) {
+            if (mayConfirm(local)) {
+                execute(new RecoveryStep.Confirm(
+                        identity.epoch(), local.details().suspension()));
+            }
+        } else if (local.level() >= FeatureLevel.SHARD_RECOVERY
+                && (!local.partitions().isEmpty() || local.registry().isEnrolled())
+                && !local.registry().equals(wanted)) {
+            execute(new RecoveryStep.Enroll(identity.epoch(), identity.topology(), wanted));
+        }
+    }
+
+    /** Applies a step on the home shard. If it fails, the state has changed, and the next check decides again. */
+    private void execute(ShardCommand step) {
+        var unused = home.execute(new Command.Sharding(step));
+    }
+
+    private boolean mayConfirm(ShardState suspended) {
+        Topology topology = suspended.identity().topology();
+        boolean isRecovered = suspended.group().recoveries()
+                != suspended.registry().group(Topology.HOME).recoveries();
+        Duration grace = isRecovered && topology.shards().size() == 1 && !topology.repair()
+                ? RECOVERY_GRACE
+                : ANNOUNCEMENT_GRACE;
+        if (suspension != suspended.details().suspension()) {
+            suspension = suspended.details().suspension();
+            suspendedSinceNanos = System.nanoTime();
+            LOG.info(
+                    "The home shard was restarted or recovered; its partitioned caches wait {} s for other shards to announce themselves",
+                    grace.toSeconds());
+        }
+        return System.nanoTime() - suspendedSinceNanos >= grace.toNanos();
+    }
+
+    /** Returns what should start a round at once: the topology, the caches and their bounds, and the end of the announcement grace. */
+    private List<Object> wanted(ShardState home) {
+        List<Object> wanted =
+                new ArrayList<>(List.of(home.identity().topology(), home.isSuspended() && mayConfirm(home)));
         home.partitions()
                 .forEach(each -> wanted.add(List.of(
                         each.info().id(),
@@ -146,17 +204,14 @@ public final class ShardCoordinator implements AutoCloseable {
         ShardDirectory shards = directory == null ? new ShardDirectory(home, connector) : directory;
         directory = shards;
         ClusterView view = ClusterView.of(shards.readAll(REMOTE_INTERVAL));
-        boolean isDone = view.topology().isSettled()
-                && view.reachable().equals(view.topology().shards())
-                && view.isBalanced()
-                && view.states().keySet().stream()
-                        .allMatch(id -> view.orphans(id).isEmpty());
+        boolean isDone = view.isDone();
         String problem = reported;
         boolean goesOn = !isDone;
         while (goesOn && !closed && leadingState.get() != null) {
             var unused = shards.refreshHome();
             long began = System.nanoTime();
-            RebalanceRound.Result result = new RebalanceRound(new Port(shards), limits, this::mayMove).run();
+            RebalanceRound.Result result =
+                    new RebalanceRound(new Port(shards), limits, this::mayMove, this::mayConfirm).run();
             boolean moved = result.progress() == RebalanceRound.Progress.MOVED;
             if (moved || result.progress() == RebalanceRound.Progress.MOVE_FAILED) {
                 limits = limits.after(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began), moved);
@@ -169,6 +224,7 @@ public final class ShardCoordinator implements AutoCloseable {
             }
         }
         if (isDone) {
+            silent.clear();
             var unused = report(problem, "");
         }
         if (view.topology().isSettled() && view.isBalanced() && System.nanoTime() - nextAddressCheckNanos >= 0) {
@@ -191,8 +247,7 @@ public final class ShardCoordinator implements AutoCloseable {
                             : shard);
         }
         if (!next.equals(view.topology().shards())) {
-            var unused = home.execute(new Command.Sharding(
-                    new ShardCommand.SetTopology(view.topology().next(next))));
+            execute(new ShardCommand.SetTopology(view.topology().next(next)));
         }
     }
 
@@ -221,7 +276,7 @@ public final class ShardCoordinator implements AutoCloseable {
             if (!now.isEmpty()) {
                 LOG.warn("the shards cannot be balanced now: {}", now);
             }
-            var unused = home.execute(new Command.Sharding(new ShardCommand.Report(now)));
+            execute(new ShardCommand.Report(now));
         }
         return now;
     }
@@ -238,7 +293,26 @@ public final class ShardCoordinator implements AutoCloseable {
         return System.nanoTime() - joiningSinceNanos >= SUBSCRIPTION_GRACE.toNanos();
     }
 
-    private record Port(ShardDirectory shards) implements ShardPort {
+    private final class Port implements ShardPort {
+        private final ShardDirectory shards;
+
+        Port(ShardDirectory shards) {
+            this.shards = shards;
+        }
+
+        /** A probe of a lost shard takes a whole timeout, so it is not repeated. */
+        @Override
+        public @Nullable ShardState probe(Topology.Shard lost) {
+            if (!silent.contains(lost)) {
+                try (CacheStore store = connector.connect(lost)) {
+                    return store.shardState();
+                } catch (StartException | StoreException e) {
+                    silent.add(lost);
+                }
+            }
+            return null;
+        }
+
         private CacheStore storeOf(Topology.Shard shard) {
             ShardConnection connection = shards.find(shard.id());
             if (connection == null) {
@@ -252,7 +326,11 @@ public final class ShardCoordinator implements AutoCloseable {
 
         @Override
         public Outcome execute(Topology.Shard shard, Command command) {
-            return storeOf(shard).execute(command);
+            Outcome outcome = storeOf(shard).execute(command);
+            if (outcome.held() && command instanceof Command.Sharding sharding) {
+                log(shard, sharding.step());
+            }
+            return outcome;
         }
 
         @Override
@@ -266,10 +344,31 @@ public final class ShardCoordinator implements AutoCloseable {
         }
     }
 
+    private static void log(Topology.Shard shard, ShardCommand step) {
+        if (step instanceof RecoveryStep.Discard discard) {
+            LOG.warn(
+                    "The shard '{}' gave up {} slots, of which another shard has a newer copy",
+                    shard.name(),
+                    discard.slots().size());
+        } else if (step instanceof RecoveryStep.RestoreCache restore) {
+            LOG.warn(
+                    "Restored the cache '{}', which the home shard had lost",
+                    restore.partition().info().definition().name());
+        } else if (step instanceof ShardCommand.Repair repair && !repair.adopt().isEmpty()) {
+            LOG.warn(
+                    "{} lost slots begin empty on the shard '{}'",
+                    repair.adopt().size(),
+                    shard.name());
+        } else if (step instanceof RecoveryStep.Confirm) {
+            LOG.info("The shard '{}' is confirmed, and serves its slots", shard.name());
+        }
+    }
+
     private void disconnect() {
         if (directory != null) {
             directory.close();
             directory = null;
+            silent.clear();
             checked = List.of();
         }
     }

@@ -31,7 +31,7 @@ public record ShardChange(Kind kind, String name, List<String> servers, boolean 
         /**
          * Blocks for a few operation timeouts at most.
          *
-         * @return what the change moves, loses or risks, as sentences for the operator
+         * @return what the change moves, loses or risks, for the operator: warnings for an addition, otherwise phrases that complete "this would"
          * @throws StoreException if it is refused, or the home shard does not respond
          */
         List<String> changeShards(ShardChange change);
@@ -43,5 +43,10 @@ public record ShardChange(Kind kind, String name, List<String> servers, boolean 
 
     public ShardChange asDryRun() {
         return new ShardChange(kind, name, servers, true);
+    }
+
+    public static ShardChange addition(String name, List<Member> servers) {
+        return new ShardChange(
+                Kind.ADD, name, servers.stream().map(Member::address).toList(), false);
     }
 }

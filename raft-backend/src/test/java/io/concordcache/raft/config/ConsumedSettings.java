@@ -59,7 +59,7 @@ public final class ConsumedSettings {
         ConsumedSettings consumed = new ConsumedSettings(NodeRole.SERVER);
         consumed.addMember(settings.member());
         consumed.addDefinition(settings.definition(CACHE));
-        consumed.add(settings.admin());
+        consumed.add(settings.admin(), settings.shardName(), settings.shardHome());
         if (settings.admin() != null && settings.member().security().tls() != null) {
             consumed.add(settings.adminRequiresCertificate());
         }

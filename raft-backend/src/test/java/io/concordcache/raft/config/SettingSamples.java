@@ -81,6 +81,8 @@ final class SettingSamples {
         add("limits.connections", "50");
         add("limits.connections-per-address", "20");
         add("limits.caches", "30");
+        add("shard.name", "b", Map.of("shard.home", "127.0.0.1:7700"));
+        add("shard.home", "127.0.0.1:7700");
         add("admin", "127.0.0.1:7900");
         add("admin-client-certificate", "required", with(tls, "admin", "127.0.0.1:7900"));
         add("serialization.allow", "com.example.**");

@@ -24,6 +24,7 @@ public final class ShardedCluster implements AutoCloseable {
     private final Map<String, LocalCluster> groups = new LinkedHashMap<>();
     private final List<ShardCoordinator> coordinators = new ArrayList<>();
     private final List<RoutingStore> clients = new ArrayList<>();
+    private final List<RoutingStore> routers = new ArrayList<>();
     private final ShardAdmin admin;
 
     /** Starts the home shard. */
@@ -32,6 +33,10 @@ public final class ShardedCluster implements AutoCloseable {
         this.adapt = adapt;
         LocalCluster home = startGroup("home");
         for (Member member : home.members()) {
+            RoutingStore router =
+                    new RoutingStore(home.store(member.id()), ShardClients.connectorOf(home.settings(member, false)));
+            routers.add(router);
+            home.store(member.id()).onShardChange(new ShardAdmin(router));
             coordinators.add(ShardCoordinator.start(home.store(member.id()), home.settings(member, false)));
         }
         admin = new ShardAdmin(connect());
@@ -95,6 +100,7 @@ public final class ShardedCluster implements AutoCloseable {
     public void close() {
         clients.forEach(RoutingStore::close);
         coordinators.forEach(ShardCoordinator::close);
+        routers.forEach(router -> router.directory().close());
         groups.values().parallelStream().forEach(LocalCluster::close);
     }
 }

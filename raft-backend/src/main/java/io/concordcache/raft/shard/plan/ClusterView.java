@@ -1,12 +1,16 @@
 package io.concordcache.raft.shard.plan;
 
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardGroup;
+import io.concordcache.raft.core.ShardRegistry;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Topology;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +26,18 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
         return new ClusterView(topology, new SlotPlacement(topology), states);
     }
 
+    /** Returns the state of a shard that has responded. */
+    public ShardState state(long shardId) {
+        return Objects.requireNonNull(states.get(shardId));
+    }
+
+    public ShardState home() {
+        return state(Topology.HOME);
+    }
+
     /** Returns the home partition of each partitioned cache. */
     public List<ShardState.PartitionState> caches() {
-        return Objects.requireNonNull(states.get(Topology.HOME)).partitions();
+        return home().partitions();
     }
 
     /** Returns the shards that responded. */
@@ -41,9 +54,19 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
 
     /** Returns why the coordinator cannot make progress; empty if it can, or if it is done and has yet to clear the problem. */
     public String problem() {
-        return topology.isSettled() && isBalanced() && isComplete()
-                ? ""
-                : Objects.requireNonNull(states.get(Topology.HOME)).identity().problem();
+        return isStable() ? "" : home().identity().problem();
+    }
+
+    private boolean isStable() {
+        return topology.isSettled()
+                && isComplete()
+                && isBalanced()
+                && states.keySet().stream().allMatch(id -> orphans(id).isEmpty());
+    }
+
+    /** Returns whether a coordinator's round would have nothing to do. */
+    public boolean isDone() {
+        return isStable() && toEnroll().isEmpty() && !home().registry().mayEvict();
     }
 
     /** Returns the number of slots that the responding shards have yet to receive, summed over the caches. */
@@ -94,19 +117,19 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
                         && (!shard.isStaying() || (isDefined(shard.id(), cache) && isIdle(shard.id(), id))));
     }
 
-    /** Returns whether all partitioned caches are balanced. */
+    /** Returns whether all partitioned caches are balanced, and no shard is suspended. */
     public boolean isBalanced() {
-        return caches().stream().allMatch(this::isBalanced);
+        return caches().stream().allMatch(this::isBalanced)
+                && states.values().stream().noneMatch(ShardState::isSuspended);
     }
 
-    /** Returns the partitions of a shard whose cache has been destroyed. */
-    public List<Long> orphans(long shardId) {
+    /** Returns the partitions of a shard whose cache the home shard does not have. */
+    public List<ShardState.PartitionState> orphans(long shardId) {
         ShardState state = states.get(shardId);
         return state == null
                 ? List.of()
                 : state.partitions().stream()
-                        .map(each -> each.info().id())
-                        .filter(id -> partition(Topology.HOME, id) == null)
+                        .filter(each -> partition(Topology.HOME, each.info().id()) == null)
                         .toList();
     }
 
@@ -129,5 +152,87 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
             seen = seen.union(owned);
         }
         return twice;
+    }
+
+    /** Returns the timestamp at which the source released a staged move; 0 if it is not known to have. */
+    long releaseOf(Partition.Incoming staged, long partitionId) {
+        Partition source = partition(staged.source(), partitionId);
+        Partition.Outgoing move = source == null ? null : source.outgoing();
+        return move != null && move.move() == staged.move() ? move.released() : 0;
+    }
+
+    /** Returns the slots that no responding shard owns or is about to. */
+    public SlotSet lost(long partitionId) {
+        SlotSet lost = ownerless(partitionId);
+        for (long shardId : states.keySet()) {
+            Partition partition = partition(shardId, partitionId);
+            Partition.Incoming staged = partition == null ? null : partition.incoming();
+            lost = staged != null && releaseOf(staged, partitionId) != 0 ? lost.minus(staged.slots()) : lost;
+        }
+        return lost;
+    }
+
+    boolean canRecover(long shardId) {
+        return state(shardId).level() >= FeatureLevel.SHARD_RECOVERY;
+    }
+
+    /** Returns whether another group has taken a shard's place, and slots are missing that no operator has given up. */
+    private boolean isReplaced(long shardId) {
+        return states.containsKey(shardId)
+                && home().registry().group(shardId).isOtherThan(state(shardId).group())
+                && !topology.repair()
+                && caches().stream()
+                        .anyMatch(cache -> !ownerless(cache.info().id()).isEmpty());
+    }
+
+    /** Returns whether a shard with durability {@code memory} has restarted empty, so that its data exists nowhere. */
+    boolean hasLostMemory(long shardId) {
+        return isReplaced(shardId) && home().registry().group(shardId).isInMemory();
+    }
+
+    /** Returns whether an empty group responds in place of a shard whose data directories may still exist. */
+    boolean hasLostDirectories(long shardId) {
+        return isReplaced(shardId)
+                && !hasLostMemory(shardId)
+                && !state(shardId).registry().isEnrolled();
+    }
+
+    /** Returns a view of the home shard and the others that can take part in moves. */
+    ClusterView usable() {
+        Map<Long, ShardState> kept = new TreeMap<>(states);
+        kept.keySet().removeIf(id -> id != Topology.HOME && (state(id).isSuspended() || hasLostDirectories(id)));
+        return new ClusterView(topology, placement, kept);
+    }
+
+    /** Returns the registry with the current groups. A replaced one stays until its slots are recreated. */
+    public ShardRegistry wantedRegistry() {
+        Map<Long, ShardGroup> groups = new TreeMap<>(home().registry().groups());
+        usable().states.forEach((id, state) -> {
+            if (!hasLostMemory(id)) {
+                groups.put(id, state.group());
+            }
+        });
+        return home().registry().withGroups(groups);
+    }
+
+    /** Returns the shards whose registry or copy of the topology is outdated, the home shard first. */
+    List<Topology.Shard> toEnroll() {
+        if (!canRecover(Topology.HOME) || home().isSuspended()) {
+            return List.of();
+        }
+        ShardRegistry wanted = wantedRegistry();
+        return usable().reachable().stream()
+                .filter(shard -> canRecover(shard.id()))
+                .filter(shard -> !state(shard.id()).registry().equals(wanted)
+                        || !state(shard.id()).identity().topology().equals(topology))
+                .toList();
+    }
+
+    /** Returns whether a group is this shard, and owns slots. */
+    boolean hasDataOf(Topology.Shard shard, ShardState group) {
+        return group.identity().homeId() == home().identity().homeId()
+                && group.identity().shardId() == shard.id()
+                && group.partitions().stream()
+                        .anyMatch(each -> !each.partition().owned().isEmpty());
     }
 }

@@ -2,16 +2,19 @@ package io.concordcache.raft.shard.plan;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.ShardIdentity;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Topology;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -21,9 +24,6 @@ import java.util.function.Predicate;
  * docs/adr/0039-shards.md.
  */
 public final class RebalanceRound {
-    /** A move makes entries expire early by the difference of the two clocks, so a larger one needs the operator's consent. */
-    static final long MAX_CLOCK_SKEW_MILLIS = 1_000;
-
     private static final Topology.Shard HOME = Topology.INITIAL.shards().get(0);
 
     /** What a round achieved. */
@@ -47,10 +47,23 @@ public final class RebalanceRound {
     private final ShardPort port;
     private final MoveLimits limits;
     private final Predicate<Topology> mayMove;
-    private final List<String> problems = new ArrayList<>();
+    private final Predicate<ShardState> mayConfirm;
+    private final Set<String> problems = new LinkedHashSet<>();
 
-    /** @param mayMove whether routers have had time to subscribe to the shards of a topology */
+    /** Creates a round that does not wait for announcements. */
     public RebalanceRound(ShardPort port, MoveLimits limits, Predicate<Topology> mayMove) {
+        this(port, limits, mayMove, home -> true);
+    }
+
+    /**
+     * Creates a round.
+     *
+     * @param mayMove whether routers have had time to subscribe to the shards of a topology
+     * @param mayConfirm whether shards that this suspended home shard has forgotten have had time to announce themselves
+     */
+    public RebalanceRound(
+            ShardPort port, MoveLimits limits, Predicate<Topology> mayMove, Predicate<ShardState> mayConfirm) {
+        this.mayConfirm = mayConfirm;
         this.port = port;
         this.limits = limits;
         this.mayMove = mayMove;
@@ -84,14 +97,35 @@ public final class RebalanceRound {
                 if (SlotMover.at(shard, () -> port.execute(shard, fence)).held()) {
                     states.put(shard.id(), stateIn(epoch, shard));
                 } else {
-                    problems.add("shard '" + shard.name() + "' refused the coordinator: its servers belong to another"
-                            + " cluster, or hold caches of their own");
+                    problems.add(handleRefusal(shard));
                 }
             } catch (SlotMover.StepFailedException e) {
                 problems.add(String.valueOf(e.getMessage()));
             }
         }
-        return ClusterView.of(states);
+        ClusterView view = ClusterView.of(states);
+        if (states.values().stream().anyMatch(ShardState::isSuspended)) {
+            // A rollback also undoes fences, so a newer round may have moved slots since the first state was read.
+            view.reachable().forEach(shard -> stateIn(epoch, shard));
+        }
+        return view;
+    }
+
+    /** Returns why a shard has refused the fence. Its epoch can be ahead of a home shard that was rolled back. */
+    private String handleRefusal(Topology.Shard shard) {
+        ShardState added = SlotMover.at(shard, () -> port.state(shard));
+        ShardState home = SlotMover.at(HOME, () -> port.state(HOME));
+        ShardIdentity identity = added.identity();
+        String why = "its servers belong to another cluster, or hold caches of their own";
+        if (identity.homeId() == home.identity().homeId()) {
+            if (identity.epoch() > home.stamp() || TopologyRestorer.isBehind(home, added)) {
+                new SlotMover(port, 0).require(HOME, TopologyRestorer.restore(home, added));
+            }
+            why = identity.shardId() == shard.id() || identity.shardId() == ShardIdentity.UNCLAIMED
+                    ? "it follows a newer one"
+                    : "its servers have the data directories of another shard, or of one that was removed";
+        }
+        return "shard '" + shard.name() + "' refused the coordinator: " + why;
     }
 
     /** A state from a later epoch may show another coordinator's steps. */
@@ -103,8 +137,18 @@ public final class RebalanceRound {
         return state;
     }
 
-    private Progress advance(ClusterView view, long epoch) {
+    private Progress advance(ClusterView fenced, long epoch) {
         SlotMover mover = new SlotMover(port, epoch);
+        ShardState home = fenced.home();
+        if (rescue(fenced, mover)
+                || new RecoveryPhase(fenced, mover, epoch, problems::add)
+                        .run(!home.isSuspended() || mayConfirm.test(home))) {
+            return Progress.CHANGED;
+        }
+        if (home.isSuspended()) {
+            return Progress.NONE;
+        }
+        ClusterView view = fenced.usable();
         boolean changed = false;
         for (ShardState.PartitionState cache : view.caches()) {
             changed |= mover.recover(view, cache.info().id());
@@ -115,19 +159,30 @@ public final class RebalanceRound {
         if (view.topology().repair()) {
             return repair(view, mover, epoch);
         }
+        if (hasAllStates(view) && adopt(view, mover, epoch, lostFromMemory(view))) {
+            return Progress.CHANGED;
+        }
         if (view.isBalanced()) {
             return settle(view, mover, epoch);
         }
         return mayMove.test(view.topology()) ? moveNext(view, mover, epoch) : Progress.NONE;
     }
 
+    /** The command line of release 0.3.0 declares a shard lost that only it cannot reach. */
+    private boolean rescue(ClusterView view, SlotMover mover) {
+        for (Topology.Shard shard : view.topology().shards()) {
+            ShardState state = shard.state() == Topology.State.LOST ? port.probe(shard) : null;
+            if (state != null && view.hasDataOf(shard, state)) {
+                mover.require(HOME, new ShardCommand.SetTopology(TopologyChanges.rescue(view.topology(), shard)));
+                return true;
+            }
+        }
+        return false;
+    }
+
     private boolean synchronizeDefinitions(ClusterView view, SlotMover mover, long epoch) {
         boolean changed = false;
         for (Topology.Shard shard : view.reachable()) {
-            for (long orphan : view.orphans(shard.id())) {
-                var unused = SlotMover.at(shard, () -> port.execute(shard, new Command.DestroyCache(orphan)));
-                changed = true;
-            }
             for (ShardState.PartitionState cache : view.caches()) {
                 if (!view.isDefined(shard.id(), cache)) {
                     Partition home = cache.partition();
@@ -146,10 +201,14 @@ public final class RebalanceRound {
         List<Move> possible = new ArrayList<>();
         for (ShardState.PartitionState cache : view.caches()) {
             long id = cache.info().id();
-            if (!view.contested(id).isEmpty()
-                    || (hasAllStates(view) && !view.ownerless(id).isEmpty())) {
-                problems.add("the cache '" + cache.info().definition().name() + "' has slots without exactly one owner,"
-                        + " because " + suspect(view, id) + " lost data; run: concord shards repair");
+            if (hasAllStates(view) && !view.ownerless(id).isEmpty()) {
+                problems.add("the cache '" + cache.info().definition().name() + "' has slots without an owner, because "
+                        + suspect(view, id)
+                        + " lost data. Restart it with its newest data directories, or if there are no newer ones, run:"
+                        + " concord shards repair");
+                continue;
+            }
+            if (!view.contested(id).isEmpty()) {
                 continue;
             }
             for (Topology.Shard source : view.reachable()) {
@@ -194,42 +253,18 @@ public final class RebalanceRound {
      * target, it chooses pseudo-randomly, so that one failing move does not block the others.
      */
     private static Move choose(List<Move> possible, ClusterView view, long epoch) {
-        if (Objects.requireNonNull(view.states().get(Topology.HOME))
-                .identity()
-                .problem()
-                .isEmpty()) {
+        if (view.home().identity().problem().isEmpty()) {
             return Collections.max(possible, Comparator.comparingInt(move -> move.slots.size()));
         }
         return possible.get(Math.floorMod((epoch * 0x9e3779b97f4a7c15L) >>> 32, possible.size()));
     }
 
     private boolean clocksAgree(ClusterView view, Topology.Shard source, Topology.Shard target) {
-        if (view.topology().allowClockSkew() || skew(view, source, target) <= MAX_CLOCK_SKEW_MILLIS) {
-            return true;
-        }
-        // The states were read one after the other, so read the earlier one again: its clock has advanced by at most
-        // the time in between.
-        Topology.Shard earlier = source.id() < target.id() ? source : target;
-        Topology.Shard later = earlier.equals(source) ? target : source;
-        long before = SlotMover.at(earlier, () -> port.state(earlier)).nowMillis();
-        long other = SlotMover.at(later, () -> port.state(later)).nowMillis();
-        long after = SlotMover.at(earlier, () -> port.state(earlier)).nowMillis();
-        if (Math.max(before - other, other - after) <= MAX_CLOCK_SKEW_MILLIS) {
-            return true;
-        }
-        String problem =
-                "the clocks of the shards '" + earlier.name() + "' and '" + later.name() + "' differ by more than a"
-                        + " second, and entries would expire that much earlier; synchronize them, or run: concord shards rebalance"
-                        + " --allow-clock-skew";
-        if (!problems.contains(problem)) {
+        String problem = ClockSkewCheck.problem(port, view, source, target);
+        if (problem != null) {
             problems.add(problem);
         }
-        return false;
-    }
-
-    private static long skew(ClusterView view, Topology.Shard one, Topology.Shard other) {
-        return Math.abs(Objects.requireNonNull(view.states().get(one.id())).nowMillis()
-                - Objects.requireNonNull(view.states().get(other.id())).nowMillis());
+        return problem == null;
     }
 
     private static boolean hasAllStates(ClusterView view) {
@@ -238,11 +273,16 @@ public final class RebalanceRound {
                         shard.state() == Topology.State.LOST || view.states().containsKey(shard.id()));
     }
 
-    /** Discards contested slots first, and adopts ownerless ones in a later round, so that no slot is served twice in between. */
-    private Progress repair(ClusterView view, SlotMover mover, long epoch) {
-        if (!hasAllStates(view)) {
-            return Progress.NONE;
-        }
+    /** Returns the slots that shards with durability {@code memory} may have owned before they restarted empty. */
+    private static SlotSet lostFromMemory(ClusterView view) {
+        return view.states().keySet().stream()
+                .filter(view::hasLostMemory)
+                .map(id -> view.topology().isSettled() ? view.placement().shareOf(id) : SlotSet.ALL)
+                .reduce(SlotSet.NONE, SlotSet::union);
+    }
+
+    /** Recreates, empty, those of the slots that have no owner; returns false if there are none. */
+    private static boolean adopt(ClusterView view, SlotMover mover, long epoch, SlotSet slots) {
         long newest = view.states().values().stream()
                 .mapToLong(ShardState::stamp)
                 .max()
@@ -250,7 +290,8 @@ public final class RebalanceRound {
         boolean changed = false;
         for (ShardState.PartitionState cache : view.caches()) {
             long id = cache.info().id();
-            if (!view.ownerless(id).isEmpty()) {
+            SlotSet ownerless = view.ownerless(id).intersection(slots);
+            if (!ownerless.isEmpty()) {
                 // A discard may be applied but not acknowledged. An empty repair waits for the leases that could still
                 // serve its slots.
                 view.reachable()
@@ -258,15 +299,21 @@ public final class RebalanceRound {
                                 shard, new ShardCommand.Repair(epoch, id, SlotSet.NONE, SlotSet.NONE, 0)));
             }
             for (Topology.Shard shard : view.reachable()) {
-                SlotSet discard = view.contested(id).intersection(view.owned(shard.id(), id));
-                SlotSet adopt = view.ownerless(id).intersection(view.placement().shareOf(shard.id()));
-                if (!discard.isEmpty() || !adopt.isEmpty()) {
-                    mover.require(shard, new ShardCommand.Repair(epoch, id, adopt, discard, newest));
+                SlotSet adopt = ownerless.intersection(view.placement().shareOf(shard.id()));
+                if (!adopt.isEmpty()) {
+                    mover.require(shard, new ShardCommand.Repair(epoch, id, adopt, SlotSet.NONE, newest));
                     changed = true;
                 }
             }
         }
-        if (!changed) {
+        return changed;
+    }
+
+    private Progress repair(ClusterView view, SlotMover mover, long epoch) {
+        if (!hasAllStates(view)) {
+            return Progress.NONE;
+        }
+        if (!adopt(view, mover, epoch, SlotSet.ALL)) {
             Topology now = view.topology();
             List<Topology.Shard> kept = now.shards().stream()
                     .filter(shard -> shard.state() != Topology.State.LOST)
@@ -280,6 +327,9 @@ public final class RebalanceRound {
 
     /** Completes an addition or a removal. A leaving shard owns nothing now, so it need not respond. */
     private Progress settle(ClusterView view, SlotMover mover, long epoch) {
+        if (view.home().registry().mayEvict()) {
+            mover.require(HOME, new RecoveryStep.AllowEviction(false));
+        }
         List<Topology.Shard> kept = new ArrayList<>();
         for (Topology.Shard shard : view.topology().shards()) {
             boolean hasResponded = view.states().containsKey(shard.id());

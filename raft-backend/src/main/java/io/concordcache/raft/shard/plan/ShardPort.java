@@ -21,4 +21,13 @@ public interface ShardPort {
     /** See {@link CacheStore#exportSlots}. */
     @Nullable
     SlotChunk export(Topology.Shard shard, long partitionId, long move, @Nullable Bytes after);
+
+    /** Returns the state of a shard that was declared lost; null if it does not respond. */
+    default @Nullable ShardState probe(Topology.Shard lost) {
+        try {
+            return state(lost);
+        } catch (StoreException e) {
+            return null;
+        }
+    }
 }

@@ -32,9 +32,13 @@ final class SlotMover {
         }
     }
 
+    Outcome execute(Topology.Shard shard, Command command) {
+        return at(shard, () -> port.execute(shard, command));
+    }
+
     /** Applies a step that must succeed. */
     Outcome require(Topology.Shard shard, ShardCommand step) {
-        Outcome outcome = at(shard, () -> port.execute(shard, new Command.Sharding(step)));
+        Outcome outcome = execute(shard, new Command.Sharding(step));
         if (!outcome.held()) {
             throw new StepFailedException(
                     "shard '" + shard.name() + "' refused the step "

@@ -6,6 +6,7 @@ import io.concordcache.raft.store.RequestRejectedException.Reason;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Decides an operator's changes of the topology. A repeated request changes nothing, so a command can be run again after a crash. Each
@@ -16,13 +17,13 @@ public final class TopologyChanges {
 
     /** Adds a shard, or cancels its removal. */
     public static Topology add(Topology now, String name, List<String> servers) {
-        if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
-            throw refused(
-                    "a shard's name has 1 to 63 letters, digits, dots, hyphens and underscores, and starts with a letter or digit");
+        if (!Topology.isShardName(name)) {
+            throw refused(Topology.NAME_RULE);
         }
         Topology.Shard known = now.shard(name);
         if (known != null && (known.id() == Topology.HOME || Collections.disjoint(known.servers(), servers))) {
-            throw refused("there is already a shard '" + name + "' with other servers; choose another name");
+            throw refused("there is already a shard '" + name
+                    + "' with other servers, and these do not have its data; choose another name");
         }
         if (known != null && known.isStaying()) {
             return now;
@@ -40,6 +41,20 @@ public final class TopologyChanges {
         List<Topology.Shard> shards = new ArrayList<>(now.shards());
         shards.add(new Topology.Shard(now.version() + 1, name, servers, Topology.State.JOINING));
         return now.next(shards);
+    }
+
+    /** Changes the addresses of a shard. */
+    public static Topology relocate(Topology now, Topology.Shard shard, List<String> servers) {
+        return Set.copyOf(servers).equals(Set.copyOf(shard.servers()))
+                ? now
+                : with(now, new Topology.Shard(shard.id(), shard.name(), servers, shard.state()));
+    }
+
+    /** Turns the removal of a shard that was declared lost, but responds, into one that keeps its data. */
+    public static Topology rescue(Topology now, Topology.Shard shard) {
+        Topology next = with(now, shard.in(Topology.State.LEAVING));
+        boolean hasLost = next.shards().stream().anyMatch(each -> each.state() == Topology.State.LOST);
+        return new Topology(next.version(), next.shards(), hasLost, next.allowClockSkew());
     }
 
     /** Removes a shard after its slots have moved, or cancels its addition. */
@@ -64,7 +79,7 @@ public final class TopologyChanges {
         return new Topology(next.version(), next.shards(), true, next.allowClockSkew());
     }
 
-    /** Recreates, empty, the slots that have no owner or several. */
+    /** Recreates, empty, the slots that have no owner. */
     public static Topology repair(Topology now) {
         return now.repair() ? now : new Topology(now.version() + 1, now.shards(), true, now.allowClockSkew());
     }

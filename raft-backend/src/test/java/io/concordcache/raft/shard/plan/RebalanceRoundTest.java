@@ -40,7 +40,7 @@ class RebalanceRoundTest {
     }
 
     private void add() {
-        change(now -> TopologyChanges.add(now, added.name, List.of("added:7000")));
+        change(now -> TopologyChanges.add(now, added.name, List.of(added.address)));
     }
 
     private RebalanceRound.Result round() {
@@ -110,22 +110,6 @@ class RebalanceRoundTest {
     }
 
     @Test
-    void slotsWithTwoOwnersAreReportedAndRepaired() {
-        add();
-        runUntilIdle();
-        SlotSet share = added.owned(partitionId);
-        cluster.caches.clear(); // the model would reject the second owner
-        cluster.apply(home, new ShardCommand.Repair(home.identity().epoch(), partitionId, share, SlotSet.NONE, 0));
-        assertThat(runUntilIdle()).contains("slots without exactly one owner", "concord shards repair");
-
-        change(TopologyChanges::repair);
-
-        assertThat(runUntilIdle()).isEmpty();
-        assertThat(added.owned(partitionId)).isEqualTo(share);
-        assertThat(home.owned(partitionId)).isEqualTo(SlotSet.ALL.minus(share));
-    }
-
-    @Test
     void aRepairWaitsForTheLeasesOfSlotsThatAnEarlierRoundDiscarded() {
         add();
         runUntilIdle();
@@ -188,7 +172,7 @@ class RebalanceRoundTest {
         SimulatedShard other = cluster.shards.get(2);
         add();
         runUntilIdle();
-        change(now -> TopologyChanges.add(now, other.name, List.of("other:7000")));
+        change(now -> TopologyChanges.add(now, other.name, List.of(other.address)));
         runUntilIdle();
         for (SimulatedShard full : List.of(added, other)) {
             cluster.createCache();

@@ -1,5 +1,6 @@
 package io.concordcache.raft.shard.plan;
 
+import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
@@ -39,6 +40,9 @@ final class SimulatedCluster {
     /** How often each kind of event happened. */
     final Map<String, Long> counts = new TreeMap<>();
 
+    /** Checks further invariants after every command. */
+    Runnable onCheck = () -> {};
+
     /** Null unless the run is traced. */
     private final List<String> trace;
 
@@ -72,9 +76,7 @@ final class SimulatedCluster {
 
     SimulatedShard find(Topology.Shard shard) {
         return shards.stream()
-                .filter(each -> each.name.equals(shard.name()))
-                .findFirst()
-                .orElseThrow();
+                .filter(each -> shard.id() == Topology.HOME ? each.equals(home()) : shard.servers().contains(each.address)).findFirst().orElseThrow(() -> new StoreUnavailableException("connection refused"));
     }
 
     boolean isMoving() {
@@ -128,6 +130,7 @@ final class SimulatedCluster {
     }
 
     void check() {
+onCheck.run();
         for (CacheModel cache : caches) {
             cache.check(shards);
             for (SimulatedShard shard : shards) {

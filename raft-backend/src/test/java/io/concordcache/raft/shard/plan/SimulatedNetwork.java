@@ -1,5 +1,6 @@
 package io.concordcache.raft.shard.plan;
 
+import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
@@ -137,8 +138,11 @@ final class SimulatedNetwork {
                     return new Outcome(Outcome.Status.HELD, 0, null, move.released());
                 }
             }
+if (breaks(BrokenRule.FORGOTTEN_CACHES_RETURN) && step instanceof RecoveryStep.RestoreCache) {
+return new Outcome(Outcome.Status.NO_CACHE, 0, null, 0);
+}
             boolean isFence = step instanceof ShardCommand.BeginRound || step instanceof ShardCommand.Fence;
-            if (!isFence) {
+            if (!isFence && !(step instanceof RecoveryStep.Suspend)) {
                 sent.add(message);
             }
             if (cluster.chance(isFence ? faultPercent : 4 * faultPercent)) {
@@ -173,7 +177,7 @@ final class SimulatedNetwork {
 
         @Override
         public ShardState state(Topology.Shard address) {
-            ShardState state = reach(address).describe();
+            ShardState state = RecoveryCanaries.distort(cluster, reach(address).describe());
             return breaks(BrokenRule.STATE_IS_FROM_OWN_EPOCH)
                     ? new ShardState(
                             inEpoch(state.identity(), epoch),
@@ -181,8 +185,7 @@ final class SimulatedNetwork {
                             state.level(),
                             state.ordinaryCaches(),
                             state.stamp(),
-                            state.nowMillis())
-                    : state;
+                            state.nowMillis(), state.details()) : state;
         }
 
         @Override

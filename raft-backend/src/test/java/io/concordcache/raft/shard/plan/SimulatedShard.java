@@ -1,5 +1,6 @@
 package io.concordcache.raft.shard.plan;
 
+import io.concordcache.raft.core.ShardGroup;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheMachine;
@@ -35,10 +36,14 @@ final class SimulatedShard {
     final String name;
     boolean isDown;
     boolean isFull;
+    boolean isInMemory;
+    String address;
 
     /** By partition, the released slots that a lease may still serve, because no release has been acknowledged. */
     final Map<Long, SlotSet> leased = new TreeMap<>();
 
+    private long groupId;
+private long lastGroupId;
     private long clockMillis;
     private CacheMachine machine;
     private ClientId session;
@@ -48,6 +53,8 @@ final class SimulatedShard {
 
     SimulatedShard(String name, long clockMillis) {
         this.name = name;
+this.address = name + ":7000";
+this.lastGroupId = (long) name.hashCode() << Integer.SIZE;
         this.clockMillis = clockMillis;
         startEmpty();
     }
@@ -56,11 +63,41 @@ final class SimulatedShard {
     void startEmpty() {
         closeView();
         leased.clear();
+        groupId = ++lastGroupId;
         machine = new CacheMachine(CommandCodec::decodeCommand);
+        register();
+        apply(new Command.SetLevel(FeatureLevel.LATEST));
+    }
+
+    /** A copy of the data directories. */
+    record Directories(long groupId, long stamp, byte[] snapshot) {}
+
+    Directories copyDirectories() {
+        closeView();
+        return new Directories(groupId, state().lastStamp(), write(machine.view()));
+    }
+
+    /** Restarts all members on these directories. The caller suspends the shard, as a leader would. */
+    void startFrom(Directories directories) {
+        groupId = directories.groupId;
+        machine = read(directories.snapshot, directories.stamp);
+        register();
+    }
+
+    private static CacheMachine read(byte[] snapshot, long stamp) {
+        CacheMachine restored = new CacheMachine(CommandCodec::decodeCommand);
+        try {
+            var unused = SnapshotCodec.read(new ByteArrayInputStream(snapshot), restored.restore(stamp));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return restored;
+    }
+
+    private void register() {
         Applied registered = machine.apply(LogEntry.registration(clockMillis));
         session = ClientId.of(registered.outcomes().get(0).get(0).afterVersion());
         sequence = 0;
-        apply(new Command.SetLevel(FeatureLevel.LATEST));
     }
 
     CacheState state() {
@@ -103,7 +140,7 @@ final class SimulatedShard {
     }
 
     ShardState describe() {
-        Response response = new Response.Shard(state().shards().describe(clockMillis), 0);
+        Response response = new Response.Shard(state().shards().describe(clockMillis, new ShardGroup(groupId, 0, isInMemory ? 0 : 1, List.of(address)), 0), 0);
         return ((Response.Shard) ResponseCodec.decode(ResponseCodec.encode(response))).state();
     }
 
@@ -136,13 +173,7 @@ final class SimulatedShard {
     void restore() {
         closeView();
         byte[] snapshot = write(machine.view());
-        CacheMachine restored = new CacheMachine(CommandCodec::decodeCommand);
-        try {
-            var unused = SnapshotCodec.read(new ByteArrayInputStream(snapshot), restored.restore(state().lastStamp()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        machine = restored;
+machine = read(snapshot, state().lastStamp());
         Violation.check(
                 Arrays.equals(write(machine.view()), snapshot),
                 Violation.Kind.SNAPSHOT,
