@@ -37,6 +37,10 @@ public final class LogMemoryBudget {
         return (long) (budget.bufferLimit() * SHARE_OF_BUFFERS / 2);
     }
 
+    long dataLimit() {
+        return budget.dataLimit();
+    }
+
     /** Returns the byte limit for cached entries, excluding those that are being written. */
     long cacheLimit() {
         return Math.max(MIN_CACHE_BYTES, Math.min(MAX_CACHE_BYTES, half()));

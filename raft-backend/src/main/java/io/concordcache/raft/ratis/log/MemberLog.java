@@ -93,6 +93,7 @@ public final class MemberLog implements RaftLog {
 
     private final SegmentDeleter deleter;
     private final SegmentFiles files;
+    private final LogRetention retention;
     private final CommitIndexTracker commits = new CommitIndexTracker(this::getTermIndex);
 
     private final Queue<Waiter> waiters = new ArrayDeque<>();
@@ -108,6 +109,9 @@ public final class MemberLog implements RaftLog {
 
     /** Entries up to this index count as written only after their fsync; see {@link #requireSync}. */
     private final AtomicLong mustSync = new AtomicLong(NONE);
+
+    /** The highest index that Ratis has asked to purge. */
+    private final AtomicLong purgeRequested = new AtomicLong(NONE);
 
     private volatile boolean opened;
     private volatile boolean closed;
@@ -140,6 +144,7 @@ public final class MemberLog implements RaftLog {
         this.syncer = directory == null ? null : new LogSyncer(new SyncTarget(), isForced);
         this.syncedIndex = directory == null ? null : new SyncedIndexFile(directory);
         this.files = new SegmentFiles(directory, isForced, syncer, retained, memory);
+        this.retention = new LogRetention(files, directory, memory);
     }
 
     // Lifecycle
@@ -611,15 +616,29 @@ public final class MemberLog implements RaftLog {
         }
     }
 
+    public LogRetention retention() {
+        return retention;
+    }
+
+    /** Purges the segments that were kept for followers which no longer need them. */
+    public void resumePurge() {
+        long index = purgeRequested.get();
+        if (isOpened() && files.bytesBetween(NONE, index) > 0) {
+            var unused = purge(index);
+        }
+    }
+
     /**
-     * Purges the segments that end at or before this index, except the current one. Completes when their files are
-     * deleted.
+     * Purges the segments that end at or before this index, except the current one and those of the {@link #retention}.
+     * Completes when their files are deleted.
      */
     @Override
     public CompletableFuture<Long> purge(long index) {
+        purgeRequested.accumulateAndGet(index, Math::max);
+        long purgeable = retention.purgeableIndex(index);
         writing.lock();
         try {
-            purgeUpTo(index);
+            purgeUpTo(purgeable);
             if (directory == null) {
                 deleter.delete(); // no files, so no background thread is needed
             }

@@ -129,6 +129,14 @@ final class SegmentFiles {
         return found == null ? null : found.getValue();
     }
 
+    /** Returns the size of the segments that end after the first index, and at or before the second. */
+    long bytesBetween(long after, long upTo) {
+        return segments.headMap(upTo, true).values().stream()
+                .filter(segment -> segment.last() > after && segment.last() <= upTo)
+                .mapToLong(Segment::bytes)
+                .sum();
+    }
+
     // Writing
 
     /**

@@ -7,6 +7,7 @@ import io.concordcache.raft.ratis.link.Link;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -102,6 +103,7 @@ public final class LinkAppender extends LogAppenderBase {
     private int failures;
     private final AdaptiveTimeout replyTimeout = new AdaptiveTimeout(REPLY_TIMEOUT_NANOS);
     private final HeartbeatLink heartbeats;
+    private final CatchUpHold hold = new CatchUpHold(this);
     private volatile @Nullable Link link;
 
     /** Whether the last entries were too large to send inline. Avoids reading the next ones inline in vain. */
@@ -252,6 +254,13 @@ public final class LinkAppender extends LogAppenderBase {
         return true;
     }
 
+    /** Ratis knows only the log and the latest snapshot, and would send that too. */
+    @Override
+    public @Nullable TermIndex getPrevious(long nextIndex) {
+        TermIndex previous = super.getPrevious(nextIndex);
+        return previous == null ? hold.snapshotAt(nextIndex - 1) : previous;
+    }
+
     /** A cheap check of whether the follower may need entries that were purged. */
     private boolean needsSnapshot() {
         return getLeaderState().isFollowerBootstrapping(getFollower())
@@ -351,6 +360,7 @@ public final class LinkAppender extends LogAppenderBase {
         try {
             while (isRunning()) {
                 long pause = attempt();
+                hold.advance();
                 getLeaderState().checkHealth(getFollower());
                 if (pause > 0) {
                     Thread.sleep(pause);
@@ -361,6 +371,7 @@ public final class LinkAppender extends LogAppenderBase {
             }
         } finally {
             heartbeats.close();
+            hold.end();
             Link last = link;
             if (last != null) {
                 last.close();
@@ -378,6 +389,7 @@ public final class LinkAppender extends LogAppenderBase {
             abandonIfUnresponsive(to);
             SnapshotInfo snapshot = shouldInstallSnapshot();
             if (snapshot != null) {
+                hold.begin(snapshot);
                 new SnapshotSender(this, this::connect, snapshot, heartbeats::progressed).send(clusterId.get());
             }
             lock.lock();
@@ -389,6 +401,9 @@ public final class LinkAppender extends LogAppenderBase {
             return 0;
         } catch (IOException | RuntimeException e) {
             logFailure(e);
+            if (e instanceof ConnectException) {
+                hold.end(); // the follower has stopped
+            }
             if (to != null) {
                 to.close();
             }

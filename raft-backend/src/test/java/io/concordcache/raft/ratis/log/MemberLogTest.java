@@ -752,4 +752,28 @@ class MemberLogTest {
             assertHas(log, entries(2, 21, 25));
         }
     }
+
+    private record Follower(long index, long snapshotBytes) implements LogRetention.Hold {}
+
+    @Test
+    void keepsEntriesForAFollowerOnlyWithinTheLimit() throws IOException {
+        try (MemberLog log = open(Durability.DISK, -1)) {
+            for (int index = 0; index < 16; index++) {
+                log.appendEntry(entry(1, index, LARGE)).join();
+            }
+            Follower catchingUp = new Follower(6, LARGE);
+            log.retention().add(catchingUp);
+            log.retention().add(new Follower(0, 1L << 60)); // no disk has room beside such a snapshot
+
+            log.purge(15).join();
+            assertThat(log.getStartIndex()).isEqualTo(5);
+
+            log.retention().release(catchingUp);
+            log.resumePurge();
+            assertThat(log.getStartIndex()).isEqualTo(15);
+            log.purge(15).join(); // waits for the deletion
+        }
+        assertThat(LogRetention.diskLimit(70L << 20, 1L << 40)).isEqualTo(466L << 20);
+        assertThat(LogRetention.memoryLimit(70L << 20, 70L << 20)).isZero();
+    }
 }

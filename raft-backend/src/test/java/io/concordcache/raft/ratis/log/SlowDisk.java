@@ -10,9 +10,17 @@ public final class SlowDisk implements AutoCloseable {
 
     private final CountDownLatch closed = new CountDownLatch(1);
 
+    private volatile boolean hasDelayed;
+
     public SlowDisk(Path root, Duration latency) {
+        this(root, "log_", latency);
+    }
+
+    /** Delays the files whose names have this prefix instead. */
+    public SlowDisk(Path root, String prefix, Duration latency) {
         DurableFiles.observe(path -> {
-            if (path.startsWith(root) && path.getFileName().toString().startsWith("log_")) {
+            if (path.startsWith(root) && path.getFileName().toString().startsWith(prefix)) {
+                hasDelayed = true;
                 try {
                     var unused = closed.await(latency.toNanos(), TimeUnit.NANOSECONDS);
                 } catch (InterruptedException e) {
@@ -20,6 +28,10 @@ public final class SlowDisk implements AutoCloseable {
                 }
             }
         });
+    }
+
+    public boolean hasDelayed() {
+        return hasDelayed;
     }
 
     @Override
