@@ -39,7 +39,7 @@ final class RemovalDetector {
             return retire(context, why, own, newest.all());
         }
         return new Decision.Stop(why + "; its data is outdated. To run " + self.name() + " here, "
-                + (context.hasDisk() ? "remove the directory and start it again" : "restart this member")
+                + (context.hasDisk() ? "move the directory away and start it again" : "restart this member")
                 + (successor != null || isRecovered
                         ? ""
                         : " with join, then run: concord members add " + IncarnationChooser.first(self)));

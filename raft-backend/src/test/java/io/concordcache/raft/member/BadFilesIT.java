@@ -184,12 +184,9 @@ class BadFilesIT extends FilesFixture {
                 byte[] good = Files.readAllBytes(file);
                 Files.deleteIfExists(file.resolveSibling("raft-meta.conf.kept"));
                 Files.delete(file);
-                refuses(
-                        cluster.settings(member, false),
-                        file + " is missing",
-                        "Remove the directory and start the member again");
+                refuses(cluster.settings(member, false), file + " is missing", "move the directory away");
                 Files.write(file, new byte[] {'x', 1, 2});
-                refuses(cluster.settings(member, false), name, "Remove the directory and start the member again");
+                refuses(cluster.settings(member, false), name, "move the directory away");
                 Files.write(file, good);
             }
             // The others never needed it for a quorum.

@@ -35,7 +35,7 @@ class RemovalDetectorTest {
     @Test
     void aQuorumThatNamesAnotherIncarnationProvesRemoval() {
         assertThat(why(decide(5, answer(B).in(9, REPLACED), answer(C).in(9, REPLACED))))
-                .contains("d:1 started with an empty directory", "took the place of a", "remove the directory");
+                .contains("d:1 started with an empty directory", "took the place of a", "move the directory away");
     }
 
     @Test

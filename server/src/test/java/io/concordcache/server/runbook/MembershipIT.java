@@ -153,7 +153,7 @@ class MembershipIT extends ClusterFixture {
         assertThat(c.http().call("POST", "/v1/recover", "{}").field("leader")).isEqualTo("c");
 
         c.write("k", "new");
-        assertThat(a.failToStart()).containsPattern("(?i)remove");
+        assertThat(a.failToStart()).contains("move the directory away");
         a.deleteDirectory();
         a.start();
         cluster.assertOneCluster("k", "new");

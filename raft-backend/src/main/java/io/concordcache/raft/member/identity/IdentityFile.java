@@ -4,6 +4,7 @@ import io.concordcache.raft.membership.Decision;
 import io.concordcache.raft.membership.LogPosition;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.log.DurableFiles;
+import io.concordcache.raft.ratis.storage.StartupChecks;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
@@ -11,6 +12,7 @@ import io.concordcache.raft.wire.ClusterId;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringWriter;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +71,11 @@ public final class IdentityFile {
             Properties content = new Properties();
             content.load(in);
             return new IdentityFile(file, content);
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (CharacterCodingException | IllegalArgumentException e) {
+            throw new StartException(
+                    "the file " + file + " is corrupt: " + e.getMessage() + ". " + StartupChecks.CORRUPT_MEMBER_ADVICE,
+                    e);
+        } catch (IOException e) {
             throw unusable(file, e);
         }
     }
@@ -94,17 +100,18 @@ public final class IdentityFile {
                 throw unusable(identity.file, e);
             }
         } else if (!owner.equals(member.id())) {
-            throw new StartException("the directory " + directory + " belongs to member '" + owner + "', not to '"
-                    + member.id() + "'; give each member its own directory. A member that is named by its"
-                    + " address needs an empty directory at a new address");
+            throw new StartException(
+                    "the directory " + directory + " belongs to member '" + owner + "', not to '" + member.id()
+                            + "'; give each member its own directory. If this member has only moved, keep its name: list it as "
+                            + Member.nameOf(owner) + "=" + member.address());
         }
         return identity;
     }
 
-    private static StartException unusable(Path file, Exception cause) {
+    private static StartException unusable(Path file, IOException cause) {
         return new StartException(
-                "the file " + file + " cannot be read or written: " + cause.getMessage()
-                        + "; restore the directory from a backup, or remove it to start empty",
+                "the file " + file + " cannot be read or written: " + cause
+                        + "; check its permissions and the free space",
                 cause);
     }
 

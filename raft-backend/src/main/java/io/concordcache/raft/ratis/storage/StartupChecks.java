@@ -10,6 +10,7 @@ import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.wire.CorruptDataException;
 import java.io.IOException;
 import java.io.Reader;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -33,6 +34,11 @@ import org.slf4j.Logger;
 public final class StartupChecks {
     private static final Logger LOG = Log.of(StartupChecks.class);
     public static final long MIN_FREE_BYTES = 32 << 20;
+
+    /** The settings do not show whether other members exist, nor whether they have the data. */
+    public static final String CORRUPT_MEMBER_ADVICE =
+            "If the other members have a leader (see concord status), move the directory away and start this member"
+                    + " again: it copies their data. Only if no member has the data, move it away, start empty and restore a backup";
 
     private StartupChecks() {}
 
@@ -106,32 +112,46 @@ public final class StartupChecks {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(address, listen.getPort()));
         } catch (IOException e) {
-            throw new StartException(
-                    "cannot listen on " + listen.getHostString() + ":" + listen.getPort() + ": " + e.getMessage()
-                            + "; choose a free address with the setting 'listen'",
-                    e);
+            throw cannotListen(listen, e);
         }
     }
 
-    public static StartException startException(MemberSettings settings, Path directory, Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null && !(root instanceof CorruptDataException)) {
-            if (root instanceof StartException known) {
-                return known; // already complete, and unrelated to the directory
-            }
-            root = root.getCause();
-        }
-        String what = root instanceof CorruptDataException
-                ? String.valueOf(root.getMessage())
-                : root.getClass().getSimpleName() + ": " + root.getMessage();
+    private static StartException cannotListen(InetSocketAddress listen, Throwable cause) {
         return new StartException(
-                "the store in " + directory + " cannot be started: " + what + "; nothing was changed. "
-                        + (settings.cluster() == null
-                                        || settings.cluster().members().size() == 1
-                                ? "Restore the directory from a backup, or remove it to start empty"
-                                : "Remove the directory and start the member again: it gets everything from the others. A"
-                                        + " backup would lack the writes that it has acknowledged since"),
+                "cannot listen on " + listen.getHostString() + ":" + listen.getPort() + ": " + cause.getMessage()
+                        + "; stop the process that uses the port, or choose a free address with the setting 'listen'",
+                cause);
+    }
+
+    /** Explains a failed start. Only corruption is a reason to give up the directory. */
+    public static StartException startException(MemberSettings settings, Path directory, Throwable failure) {
+        String failed = "the store in " + directory + " cannot be started: ";
+        InetSocketAddress listen = settings.address();
+        Throwable root = failure;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof StartException known) {
+                return known;
+            }
+            if (cause instanceof BindException && listen != null) {
+                return cannotListen(listen, cause);
+            }
+            if (cause instanceof CorruptDataException) {
+                return new StartException(
+                        failed + cause.getMessage() + "; nothing was changed. " + corruptionAdvice(settings.cluster()),
+                        failure);
+            }
+            root = cause;
+        }
+        return new StartException(
+                failed + root.getClass().getSimpleName() + ": " + root.getMessage()
+                        + ". Keep the directory, fix the cause and start again",
                 failure);
+    }
+
+    private static String corruptionAdvice(@Nullable ClusterSettings cluster) {
+        return cluster == null
+                ? "Move the directory away to start empty, and then restore a backup"
+                : CORRUPT_MEMBER_ADVICE;
     }
 
     /** Refuses corruption that Ratis would miss or misinterpret. */
