@@ -1,6 +1,8 @@
 package io.concordcache.server;
 
 import io.concordcache.raft.backup.Backup;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.shard.route.RoutingStore;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -48,6 +50,7 @@ final class BackupCommands {
             footerHeading = "%nExamples:%n",
             footer = {
                 "  concord restore monday.concord.gz --servers d:7800",
+                "  concord restore monday.concord.gz --replace --dry-run",
                 "  concord restore monday.concord.gz --replace",
                 "  concord restore monday.concord.gz --check"
             })
@@ -69,11 +72,42 @@ final class BackupCommands {
                 description = "replace existing caches of the same names, discarding their entries")
         private boolean replace;
 
+        @Option(names = "--dry-run", description = "only print what would be restored, and what would be lost")
+        private boolean dryRun;
+
+        private void preview(RoutingStore store, Backup.Contents contents) {
+            List<Map<String, @Nullable Object>> rows = new ArrayList<>();
+            contents.entries().forEach((name, entries) -> {
+                if (CacheDefinition.isRegion(name)) {
+                    return;
+                }
+                CacheInfo existing = store.cache(name);
+                if (existing != null && !replace) {
+                    throw new IllegalArgumentException(
+                            "the cluster already has a cache '" + name + "', which only --replace would replace");
+                }
+                rows.add(RecordPrinter.row(
+                        "cache",
+                        name,
+                        "would-lose",
+                        existing == null ? 0 : store.size(existing.id()),
+                        "in-backup",
+                        entries));
+            });
+            target.output().printRecords(rows, "no caches");
+        }
+
         @Override
         public Integer call() {
             Backup.Contents contents = Backup.check(file);
             if (check) {
                 show(target, contents);
+                return 0;
+            }
+            if (dryRun) {
+                try (RoutingStore store = target.connect()) {
+                    preview(store, contents);
+                }
                 return 0;
             }
             try (RoutingStore store = target.connect();

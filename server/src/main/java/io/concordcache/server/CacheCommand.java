@@ -11,8 +11,16 @@ abstract class CacheCommand extends StoreCommand {
 
     @Override
     final int run(RoutingStore store) {
-        run(store, ConnectionOptions.cache(store, cacheName));
+        CacheInfo cache = ConnectionOptions.cache(store, cacheName);
+        if (isApproved(store, cache)) {
+            run(store, cache);
+        }
         return 0;
+    }
+
+    /** Returns whether to run; a destructive command asks the operator. */
+    boolean isApproved(RoutingStore store, CacheInfo cache) {
+        return true;
     }
 
     abstract void run(RoutingStore store, CacheInfo cache);

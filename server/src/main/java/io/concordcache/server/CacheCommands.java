@@ -260,12 +260,11 @@ final class CacheCommands {
             footer = "  concord cache destroy orders --yes")
     static final class CacheDestroy extends CacheCommand {
         @Mixin
-        private Confirmation confirmation;
+        private DestructiveOptions options;
 
         @Override
-        public Integer call() {
-            confirmation.confirm("destroy the cache '" + cacheName + "' and all its entries");
-            return super.call();
+        boolean isApproved(RoutingStore store, CacheInfo cache) {
+            return options.approve(target, () -> "destroy " + describeLoss(store, cache));
         }
 
         @Override
@@ -282,18 +281,26 @@ final class CacheCommands {
             footer = "  concord cache clear orders --yes")
     static final class CacheClear extends CacheCommand {
         @Mixin
-        private Confirmation confirmation;
+        private DestructiveOptions options;
 
         @Override
-        public Integer call() {
-            confirmation.confirm("remove all entries of the cache '" + cacheName + "'");
-            return super.call();
+        boolean isApproved(RoutingStore store, CacheInfo cache) {
+            return options.approve(target, () -> "clear " + describeLoss(store, cache));
         }
 
         @Override
         void run(RoutingStore store, CacheInfo cache) {
             new CacheUpdater(store, cache).clear();
             print("cleared", cacheName);
+        }
+    }
+
+    private static String describeLoss(RoutingStore store, CacheInfo cache) {
+        String loss = "the cache '" + cache.definition().name() + "' and lose ";
+        try {
+            return loss + "its " + store.size(cache.id()) + " entries";
+        } catch (StoreUnavailableException e) {
+            return loss + "all its entries, which cannot be counted: " + e.getMessage();
         }
     }
 }

@@ -88,20 +88,22 @@ final class ClusterCommands {
         private String id;
 
         @Mixin
-        private Confirmation confirmation;
-
-        @Override
-        public Integer call() {
-            confirmation.confirm("remove the member '" + id + "'");
-            return super.call();
-        }
+        private DestructiveOptions options;
 
         @Override
         int run(RoutingStore store) {
             requireMember(store.admin(), id);
-            store.admin().removeMember(id);
-            print("removed", id);
+            if (options.approve(target, this::effect)) {
+                store.admin().removeMember(id);
+                print("removed", id);
+            }
             return 0;
+        }
+
+        private String effect() {
+            try (AdminClient server = target.connectToServer()) {
+                return options.previewOr(server.previewRemoval(id), "remove the member '" + id + "'");
+            }
         }
     }
 
@@ -116,19 +118,17 @@ final class ClusterCommands {
             footer = "  concord members recover --servers c:7800")
     static final class MembersRecover extends SingleServerCommand {
         @Mixin
-        private Confirmation confirmation;
-
-        @Override
-        public Integer call() {
-            confirmation.confirm(
-                    "continue without the unreachable members; if they are still running, there will be two clusters");
-            return super.call();
-        }
+        private DestructiveOptions options;
 
         @Override
         int run(AdminClient server) {
-            server.admin().recover();
-            print("leader", server.admin().status().leaderName());
+            String effect = options.previewOr(
+                    server.previewRecovery(),
+                    "continue without the unreachable members; if they are still running, there will be two clusters");
+            if (options.approve(target, () -> effect)) {
+                server.admin().recover();
+                print("leader", server.admin().status().leaderName(), "effect", effect);
+            }
             return 0;
         }
     }

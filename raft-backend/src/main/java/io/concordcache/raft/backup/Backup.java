@@ -274,7 +274,7 @@ public final class Backup {
             throw new BackupException(
                     "nothing was restored from " + file + ": the cluster already has a cache '" + existing.get(0) + "'"
                             + (existing.size() == 1 ? "" : " (and " + (existing.size() - 1) + " more from the backup)")
-                            + "; restore into a new cluster, or replace its caches with " + REPLACE,
+                            + "; restore into a new cluster, or discard the entries of those caches with " + REPLACE,
                     null);
         }
         return fill(file, contents, new CacheRestorer(store, definitions, CacheRestorer.Existing.REFUSE, progress));

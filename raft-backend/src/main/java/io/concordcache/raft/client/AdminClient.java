@@ -12,6 +12,7 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Tls;
+import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.tls.TlsSettings;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,7 @@ public final class AdminClient implements AutoCloseable {
     private final Member member;
     private final ServerPool server;
     private final Duration operationTimeout;
-    private final ClusterAdmin admin;
+    private final ClientAdmin admin;
 
     /**
      * Connects to the server that {@link ServerSelector} chooses.
@@ -81,6 +82,16 @@ public final class AdminClient implements AutoCloseable {
     /** Returns the server, with the id that it reports and its configured address. */
     public Member member() {
         return member;
+    }
+
+    /** Describes what {@link ClusterAdmin#recover} would do, or throws its refusal; null from an older release. */
+    public @Nullable String previewRecovery() {
+        return admin.preview(new Request.PreviewRecovery());
+    }
+
+    /** Describes what {@link ClusterAdmin#removeMember} would do, or throws its refusal; null from an older release. */
+    public @Nullable String previewRemoval(String id) {
+        return admin.preview(new Request.PreviewRemoval(id));
     }
 
     /** Returns the cluster administration, as seen from that server. */

@@ -128,6 +128,24 @@ final class ClientAdmin implements ClusterAdmin {
                 : List.of();
     }
 
+    /** Returns the effect that a member predicts, or null if the member that decides runs a release without previews. */
+    @Nullable
+    String preview(Request request) {
+        try {
+            if (change(request) instanceof Response.Preview preview) {
+                return preview.effect();
+            }
+            throw new StoreUnavailableException("a member sent an unexpected response");
+        } catch (OutcomeUnknownException e) {
+            throw new StoreUnavailableException("not done: " + e.getMessage(), e);
+        } catch (RequestRejectedException e) {
+            if (ResponseMapper.isNotUnderstood(ResponseMapper.toResponse(e))) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
     /** Sends the request only once: without a response, the operator must check whether the change took effect. */
     private Response change(Request request) {
         Member asked = servers.current();

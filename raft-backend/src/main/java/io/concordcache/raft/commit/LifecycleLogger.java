@@ -43,6 +43,11 @@ public final class LifecycleLogger {
         LOG.info("Concord started in {}: {}; {}", since(began), who, how);
     }
 
+    /** Logs how far a slow start has come. */
+    public void starting(String progress) {
+        LOG.info("Concord is still starting after {}: {}", since(began), progress);
+    }
+
     /** Logs that the store exists but is not available yet. */
     public synchronized void waiting(String who, String forWhat) {
         this.who = who;

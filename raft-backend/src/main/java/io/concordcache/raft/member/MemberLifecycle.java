@@ -59,6 +59,7 @@ final class MemberLifecycle {
 
     private final MemberComponents components;
     private final FatalErrorWatchdog watchdog;
+    private final StartReporter startReporter;
 
     /** Completes when the shutdown has finished and the directory is unlocked. */
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
@@ -71,6 +72,7 @@ final class MemberLifecycle {
 
     MemberLifecycle(MemberComponents components) {
         this.components = components;
+        this.startReporter = new StartReporter(components);
         this.watchdog = new FatalErrorWatchdog(
                 components.registrations.errors(), components.replicaSupervisor, components.admin);
     }
@@ -85,6 +87,7 @@ final class MemberLifecycle {
      * @param bootstrap the bootstrap that the previous incarnation decided, or null
      */
     void start(Decision.@Nullable Bootstrap bootstrap) {
+        startReporter.start();
         components.replicaSupervisor.start();
         try {
             if (components.monitor != null) {
@@ -112,6 +115,7 @@ final class MemberLifecycle {
         } else if (!awaitCluster(cluster)) {
             return false;
         }
+        startReporter.stop();
         boolean isNew = components.monitor == null
                 ? components.replica.state().lastStamp() == Stamp.ZERO
                 : components.monitor.hasBootstrapped();
@@ -207,7 +211,9 @@ final class MemberLifecycle {
             components.replicaSupervisor.superviseStart();
             requireReadable();
             hasSeenLeader |= components.statusReporter.leader() != null;
-            if (components.monitor != null && components.monitor.wasQueued()) {
+            if (components.monitor != null
+                    && (components.monitor.wasQueued()
+                            || !components.monitor.guard().starting().isEmpty())) {
                 deadline.deferred();
             }
             if (deadline.hasPassed(hasSeenLeader)) {

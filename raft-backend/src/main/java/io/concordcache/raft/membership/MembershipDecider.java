@@ -25,6 +25,9 @@ public final class MembershipDecider {
     /** How long a condition must last before it is treated as final. */
     static final Duration SETTLE_TIMEOUT = RecoveryPolicy.SETTLE_TIMEOUT;
 
+    /** Members that were started together respond, or announce their start, within this time of each other. */
+    private static final Duration START_SKEW = Duration.ofSeconds(5);
+
     private static final String RESTORES_RETIRED_DATA = "the cluster lost its quorum while this member was catching up;"
             + " it restores its retired data within " + SETTLE_TIMEOUT.toSeconds() + " s";
 
@@ -43,6 +46,8 @@ public final class MembershipDecider {
 
     private boolean hasProbed;
     private boolean mayVote;
+    private boolean hasSeenLeader;
+    private boolean isJointConsensus;
     private long leaderSeenAt;
     private long quorumSeenAt;
 
@@ -92,9 +97,26 @@ public final class MembershipDecider {
         return mayVote;
     }
 
-    /** Returns whether a quorum has been running for a while without electing a leader. */
-    public boolean isElectionStalled(long nowNanos) {
-        return hasPassed(SETTLE_TIMEOUT, electionPossibleSince, nowNanos);
+    /** Restarts the timeouts, which must not include the time that this member took to load its data. */
+    public void onServerStarted(long nowNanos) {
+        leaderSeenAt = nowNanos;
+        quorumSeenAt = nowNanos;
+        notRefusedAt = nowNanos;
+        electionPossibleSince = nowNanos;
+    }
+
+    /** Records whether a membership change is incomplete, so that a majority of all voters may not be a quorum. */
+    public void setJointConsensus(boolean isJoint) {
+        isJointConsensus = isJoint;
+    }
+
+    /**
+     * Returns whether an incomplete membership change has kept a running quorum from electing a leader for a while. A
+     * quorum that agrees on its configuration needs no recovery, however slow it is.
+     */
+    boolean isElectionStalled(ProbeResults peers, long nowNanos) {
+        return hasPassed(SETTLE_TIMEOUT, electionPossibleSince, nowNanos)
+                && (isJointConsensus || !peers.hasAgreeingQuorum());
     }
 
     /**
@@ -122,7 +144,12 @@ public final class MembershipDecider {
 
     /** Decides a request to recover. */
     public RecoveryPolicy.Outcome recover(ProbeResults peers, long nowNanos) {
-        RecoveryPolicy.Outcome outcome = RecoveryPolicy.decide(peers, isElectionStalled(nowNanos));
+        List<String> starting = peerSeeds.starting(nowNanos);
+        if (!starting.isEmpty() && peers.own().status().role() != Role.LEADER) {
+            return new RecoveryPolicy.Refused(
+                    OperatorAdvice.starting(starting) + ", or stop them if they cannot start");
+        }
+        RecoveryPolicy.Outcome outcome = RecoveryPolicy.decide(peers, isElectionStalled(peers, nowNanos));
         return outcome instanceof RecoveryPolicy.Proceed && isBehindRetiredData(peers.own())
                 ? new RecoveryPolicy.Refused(RESTORES_RETIRED_DATA + "; try again then")
                 : outcome;
@@ -135,15 +162,28 @@ public final class MembershipDecider {
      * @param hasGroup whether the member has opened its Raft group
      */
     public Decision decide(ProbeResults peers, boolean hasGroup, long nowNanos) {
+        List<String> starting = peerSeeds.starting(nowNanos);
+        starting.forEach(name -> survivorsSeenAt.put(name, nowNanos));
+        Decision decision = nextStep(peers, hasGroup, nowNanos);
+        if (!OperatorAdvice.advisesRecovery(decision)) {
+            return decision;
+        }
+        if (!starting.isEmpty()) {
+            return new Decision.Wait("no quorum yet: " + OperatorAdvice.starting(starting));
+        }
+        boolean hasJustStarted = wasMember && !hasSeenLeader && !hasPassed(START_SKEW, leaderSeenAt, nowNanos);
+        return hasJustStarted || awaitsSurvivor(peers, nowNanos)
+                ? new Decision.Wait("no quorum yet: waiting for members that may be starting")
+                : decision;
+    }
+
+    private Decision nextStep(ProbeResults peers, boolean hasGroup, long nowNanos) {
         ProbeResult own = peers.own();
         if (!hasGroup) {
             Decision decision = join.decide(peers, nowNanos);
             mayVote = decision instanceof Decision.Bootstrap || decision instanceof Decision.Join;
             if (mayVote) {
-                leaderSeenAt = nowNanos;
-                quorumSeenAt = nowNanos;
-                notRefusedAt = nowNanos;
-                electionPossibleSince = nowNanos;
+                onServerStarted(nowNanos);
             }
             ProbeResult running =
                     decision instanceof Decision.Join && waitsForOperator() ? peers.running(ClusterId.NONE) : null;
@@ -159,6 +199,7 @@ public final class MembershipDecider {
         wasMember |= Membership.of(own).find(own.member().id()) != null && own.configurationIndex() > joinedAfter;
         if (own.leader() != null) {
             leaderSeenAt = nowNanos;
+            hasSeenLeader = true;
             survivorsSeenAt.clear();
         } else {
             peers.others().stream()
@@ -335,7 +376,7 @@ public final class MembershipDecider {
                         + " correct the list of members and restart this member; else start it at its old address, or "
                         + (context.cluster().startsEmpty()
                                 ? OperatorAdvice.reset(context)
-                                : "run: " + OperatorAdvice.recover(own)));
+                                : "start all members and run: " + OperatorAdvice.recover(own)));
             }
         }
         if (running != null && running.leader() != null) {
@@ -348,10 +389,15 @@ public final class MembershipDecider {
         if (!peers.hasQuorum(own)) {
             return new Decision.Wait(OperatorAdvice.noQuorum(context, peers, own));
         }
-        return isElectionStalled(nowNanos)
-                ? new Decision.Wait("a quorum is running but elects no leader. Check the status of each member and the"
-                        + " network between them, and start the members that are down; if that does not help, run: "
-                        + OperatorAdvice.recover(own))
+        if (isElectionStalled(peers, nowNanos)) {
+            return new Decision.Wait(
+                    "a membership change is incomplete, and the running voters elect no leader. Start the"
+                            + " members that are down; if they are gone for good, run: " + OperatorAdvice.recover(own));
+        }
+        return hasPassed(SETTLE_TIMEOUT, electionPossibleSince, nowNanos)
+                ? new Decision.Wait(
+                        "a quorum is running and is still electing a leader. If this lasts, check the CPU load"
+                                + " and the status of each member, and the network between them")
                 : Decision.NONE;
     }
 

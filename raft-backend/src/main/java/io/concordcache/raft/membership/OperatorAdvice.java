@@ -1,13 +1,25 @@
 package io.concordcache.raft.membership;
 
 import io.concordcache.raft.wire.Response.ProbeResult;
+import java.util.List;
 
 /** Builds the messages for status, health and log that say why a member cannot serve and which command helps. */
 final class OperatorAdvice {
+    private static final String RECOVER = "concord members recover";
+
     private OperatorAdvice() {}
 
+    static boolean advisesRecovery(Decision decision) {
+        return decision instanceof Decision.Wait wait
+                && String.valueOf(wait.problem()).contains(RECOVER);
+    }
+
+    static String starting(List<String> names) {
+        return "the members " + names + " are starting and still load their data; wait for them";
+    }
+
     static String recover(ProbeResult survivor) {
-        return "concord members recover --servers " + survivor.member().address();
+        return RECOVER + " --servers " + survivor.member().address();
     }
 
     /** Explains how to make a member forget its cluster. */

@@ -8,9 +8,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Records the seed lists and addresses in the probes that other members send. Thread-safe. */
+/** Records the seed lists and addresses in the probes that other members send, and who is starting. Thread-safe. */
 public final class PeerSeedLists {
     /** Within this time a running cluster probes its seeds, even if one of them hangs. */
     static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofMillis(1500);
@@ -25,6 +26,7 @@ public final class PeerSeedLists {
     private final List<Member> seeds;
     private final Map<String, List<Member>> lists = new HashMap<>();
     private final Map<String, Contact> contacts = new LinkedHashMap<>();
+    private final Map<String, Contact> starting = new TreeMap<>();
 
     /** @param seeds this member's list */
     public PeerSeedLists(List<Member> seeds) {
@@ -39,6 +41,7 @@ public final class PeerSeedLists {
     public synchronized void recordProbe(
             Request.PeerIdentity caller, ClusterId callerId, ClusterId ownId, long nowNanos) {
         String name = caller.self().name();
+        starting.remove(name);
         if (!ownId.isKnown() && seeds.stream().anyMatch(seed -> seed.name().equals(name))) {
             lists.put(name, caller.members());
         }
@@ -47,6 +50,19 @@ public final class PeerSeedLists {
         if (isContact && (contacts.size() < MAX_CONTACTS || contacts.containsKey(name))) {
             contacts.put(name, new Contact(caller.self(), nowNanos));
         }
+    }
+
+    /** Records that a member is loading its data. That holds until its first probe, or until it falls silent. */
+    public synchronized void recordStart(Member member, long nowNanos) {
+        if (starting(nowNanos).size() < MAX_CONTACTS) {
+            starting.put(member.name(), new Contact(member, nowNanos));
+        }
+    }
+
+    /** Returns the names of the members that are loading their data. */
+    public synchronized List<String> starting(long nowNanos) {
+        starting.values().removeIf(contact -> nowNanos - contact.seenAt >= RecoveryPolicy.SETTLE_TIMEOUT.toNanos());
+        return List.copyOf(starting.keySet());
     }
 
     /** Returns whether a list has the address of each of these members. */

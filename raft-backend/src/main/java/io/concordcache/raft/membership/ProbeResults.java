@@ -105,6 +105,16 @@ public final class ProbeResults {
         return Membership.of(view).isQuorum(voter -> from(voter, view.clusterId()) != null);
     }
 
+    /** Returns whether a quorum of this member's voters responded, each with the same configuration as this member. */
+    boolean hasAgreeingQuorum() {
+        return Membership.of(own).isQuorum(voter -> {
+            ProbeResult here = from(voter, own.clusterId());
+            return here != null
+                    && BY_CONFIGURATION.compare(here, own) == 0
+                    && Set.copyOf(here.members()).equals(Set.copyOf(own.members()));
+        });
+    }
+
     /**
      * Returns whether a quorum of the voters in a member's configuration has lost its data: members with their names
      * respond, but empty, as other incarnations or for another cluster. That configuration can never commit again.

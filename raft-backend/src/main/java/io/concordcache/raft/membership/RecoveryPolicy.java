@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,10 +70,27 @@ public final class RecoveryPolicy {
         }
         if (peers.hasQuorum(own) && !isElectionStalled) {
             return new Refused("a quorum of the voters " + own.members() + " is running, so they elect a leader by"
-                    + " themselves; try again if there is none after " + SETTLE_TIMEOUT.toSeconds()
-                    + " s");
+                    + " themselves; concord status shows what to do if they cannot");
         }
         return new Proceed(remaining(peers));
+    }
+
+    /** Describes the recovery to this configuration and what it loses, as a phrase that completes "this would". */
+    public static String describe(ProbeResults peers, Membership next) {
+        ProbeResult own = peers.own();
+        Set<String> withData = peers.all()
+                .filter(here -> !here.members().isEmpty() && here.clusterId().matches(own.clusterId()))
+                .map(here -> here.member().id())
+                .collect(Collectors.toSet());
+        List<Member> lost = own.all().stream()
+                .filter(member -> !withData.contains(member.id()))
+                .toList();
+        String effect = "continue with the voters " + next.voters() + " from the log of "
+                + own.member().name() + ", which ends at index " + own.status().lastIndex();
+        return lost.isEmpty()
+                ? effect + ". All members respond, so no acknowledged write is lost"
+                : effect + ", and lose any writes that only " + lost + " have. If those still have their directories,"
+                        + " start them instead; if they are still running, there will be two clusters";
     }
 
     /** Returns a member with data of a different cluster than this member's or the others', or null. */

@@ -491,6 +491,30 @@ public sealed interface Request {
         }
     }
 
+    /** Requests a {@link Response.Preview} of {@link Recover}, or its refusal. Changes nothing. */
+    record PreviewRecovery() implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.cluster();
+        }
+    }
+
+    /** Requests a {@link Response.Preview} of {@link RemoveMember}, or its refusal. Changes nothing. */
+    record PreviewRemoval(String id) implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.cluster();
+        }
+    }
+
+    /** Announces that the caller is loading its data. It opens its port only afterwards, and must not be taken for lost. */
+    record Starting(Member self) implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.cluster();
+        }
+    }
+
     /** Transfers leadership to this member, or to the most up-to-date one if the id is empty. */
     record Transfer(String id) implements Request {
         @Override

@@ -76,7 +76,10 @@ public final class RequestCodec {
         REPORTING_PROBE,
         SHARD_WITH_DETAILS,
         CHANGE_SHARDS,
-        RELAY
+        RELAY,
+        PREVIEW_RECOVERY,
+        PREVIEW_REMOVAL,
+        STARTING
     }
 
     private RequestCodec() {}
@@ -216,6 +219,14 @@ public final class RequestCodec {
             FieldCodec.writeOptional(out, export.after(), ByteWriter::writeBytes);
         } else if (request instanceof Request.Recover) {
             EnumCodec.write(out, RequestTag.RECOVER);
+        } else if (request instanceof Request.PreviewRecovery) {
+            EnumCodec.write(out, RequestTag.PREVIEW_RECOVERY);
+        } else if (request instanceof Request.PreviewRemoval removal) {
+            EnumCodec.write(out, RequestTag.PREVIEW_REMOVAL);
+            out.writeString(removal.id());
+        } else if (request instanceof Request.Starting starting) {
+            EnumCodec.write(out, RequestTag.STARTING);
+            writeMember(out, starting.self());
         } else if (request instanceof Request.Transfer transfer) {
             EnumCodec.write(out, RequestTag.TRANSFER);
             out.writeString(transfer.id());
@@ -339,6 +350,9 @@ public final class RequestCodec {
             case EXPORT ->
                 new Request.Export(in.readLong(), in.readLong(), FieldCodec.readOptional(in, ByteReader::readBytes));
             case RECOVER -> new Request.Recover();
+            case PREVIEW_RECOVERY -> new Request.PreviewRecovery();
+            case PREVIEW_REMOVAL -> new Request.PreviewRemoval(in.readString());
+            case STARTING -> new Request.Starting(readMember(in));
             case TRANSFER -> new Request.Transfer(in.readString());
             case SNAPSHOT -> new Request.Snapshot(in.readString());
             case BACKUP -> new Request.Backup();

@@ -35,6 +35,9 @@ public sealed interface Response {
     /** Success, without a result. */
     record Done() implements Response {}
 
+    /** What a membership change would do, as a phrase that completes "this would". */
+    record Preview(String effect) implements Response {}
+
     /** Not applied, because this member is not the leader. Names the leader if it is known. */
     record NotLeader(@Nullable Member leader) implements Response {}
 

@@ -76,7 +76,8 @@ public final class ResponseCodec {
         STATUS_WITH_ACTIVITY,
         EVICTED,
         SHARD_WITH_DETAILS,
-        SHARD_EFFECTS
+        SHARD_EFFECTS,
+        PREVIEW
     }
 
     private ResponseCodec() {}
@@ -115,6 +116,9 @@ public final class ResponseCodec {
         ByteWriter out = new ByteWriter((int) Math.min(MAX_PRESIZE, Math.max(SMALL, sizeBound(response))));
         if (response instanceof Response.Done) {
             EnumCodec.write(out, ResponseTag.DONE);
+        } else if (response instanceof Response.Preview preview) {
+            EnumCodec.write(out, ResponseTag.PREVIEW);
+            out.writeString(preview.effect());
         } else if (response instanceof Response.NotLeader not) {
             EnumCodec.write(out, ResponseTag.NOT_LEADER);
             writeOptional(out, not.leader(), FieldCodec::writeMember);
@@ -277,6 +281,7 @@ public final class ResponseCodec {
         ResponseTag tag = EnumCodec.read(in, ResponseTag.values(), "response");
         return switch (tag) {
             case DONE -> new Response.Done();
+            case PREVIEW -> new Response.Preview(in.readString());
             case NOT_LEADER -> new Response.NotLeader(readOptional(in, FieldCodec::readMember));
             case FAILED ->
                 new Response.Failed(

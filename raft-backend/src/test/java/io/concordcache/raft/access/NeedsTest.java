@@ -166,6 +166,9 @@ class NeedsTest {
         all.put(new Request.Shard(), List.of("any"));
         all.put(new Request.Export(-7, 1, null), List.of("cluster"));
         all.put(new Request.Recover(), List.of("cluster"));
+        all.put(new Request.PreviewRecovery(), List.of("cluster"));
+        all.put(new Request.PreviewRemoval("a"), List.of("cluster"));
+        all.put(new Request.Starting(member), List.of("cluster"));
         all.put(new Request.ReplaceVoter("a"), List.of("cluster"));
         all.put(new Request.Snapshot("a"), List.of("cluster"));
         all.put(new Request.Backup(), List.of("cluster"));

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /** Forwards connections between two ports of the loopback address, each at 1.5 MB a second at most. */
-final class SlowProxy implements AutoCloseable {
+public final class SlowProxy implements AutoCloseable {
     private static final int BYTES_PER_MILLI = 1500;
 
     private final ServerSocket server = new ServerSocket();
@@ -34,7 +34,7 @@ final class SlowProxy implements AutoCloseable {
     private volatile CompletableFuture<?> grpcRelease = CompletableFuture.completedFuture(null);
     private volatile boolean hasHeld;
 
-    SlowProxy(int from, int to) throws IOException {
+    public SlowProxy(int from, int to) throws IOException {
         server.setReuseAddress(true);
         server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), from));
         start(() -> accept(to));

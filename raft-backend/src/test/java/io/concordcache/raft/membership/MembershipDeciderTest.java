@@ -96,4 +96,44 @@ class MembershipDeciderTest {
         assertThat(policy.decide(peers(answer(C).in(0, THREE).ledBy(A), a, b), true, SECOND))
                 .isInstanceOf(Decision.Wait.class);
     }
+
+    private static String problem(MembershipDecider policy, ProbeResults peers, long seconds) {
+        return ((Decision.Wait) policy.decide(peers, true, seconds * SECOND)).problem();
+    }
+
+    @Test
+    void aSlowElectionIsNoReasonToRecoverUnlessAChangeIsIncomplete() {
+        MembershipDecider policy = policy(context(A, 3, LostMajorityPolicy.WAIT));
+        ProbeResults quorum = peers(answer(A).in(0, THREE), answer(B).in(0, THREE));
+
+        assertThat(problem(policy, quorum, 60)).contains("still electing").doesNotContain("recover");
+        assertThat(policy.recover(quorum, 60 * SECOND)).isInstanceOf(RecoveryPolicy.Refused.class);
+
+        policy.setJointConsensus(true);
+        assertThat(problem(policy, quorum, 61)).contains("members recover");
+        assertThat(policy.recover(quorum, 61 * SECOND)).isInstanceOf(RecoveryPolicy.Proceed.class);
+    }
+
+    @Test
+    void theTimeToLoadDoesNotCountAsTimeWithoutAQuorum() {
+        MembershipDecider policy = policy(context(A, 3, LostMajorityPolicy.WAIT));
+        ProbeResults alone = peers(answer(A).in(0, THREE));
+        policy.onServerStarted(60 * SECOND);
+
+        assertThat(problem(policy, alone, 64)).doesNotContain("recover");
+        assertThat(problem(policy, alone, 65)).contains("members recover");
+    }
+
+    @Test
+    void aStartingMemberPreventsARecoveryUntilItFallsSilent() {
+        PeerSeedLists announced = new PeerSeedLists(THREE);
+        MembershipDecider policy = new MembershipDecider(context(A, 3, LostMajorityPolicy.WAIT), announced, 0);
+        ProbeResults alone = peers(answer(A).in(0, THREE));
+        announced.recordStart(B, 60 * SECOND);
+
+        assertThat(problem(policy, alone, 60)).contains("[b] are starting").doesNotContain("recover");
+        assertThat(policy.recover(alone, 69 * SECOND)).isInstanceOf(RecoveryPolicy.Refused.class);
+        assertThat(problem(policy, alone, 70)).contains("members recover");
+        assertThat(policy.recover(alone, 70 * SECOND)).isInstanceOf(RecoveryPolicy.Proceed.class);
+    }
 }

@@ -261,8 +261,9 @@ final class SimulatedCluster {
 
     /** The command {@code members recover}; returns the refusal, null if there is none. */
     String recover(SimulatedMember asked) {
+        ProbeResults peers = network.probe(asked, false);
         RecoveryPolicy.Outcome outcome =
-                network.rules.recover(network.probe(asked, false), asked.policy.isElectionStalled(network.now));
+                network.rules.recover(peers, asked.policy.isElectionStalled(peers, network.now));
         network.note(() -> "recover at " + asked.self() + ": " + outcome);
         if (outcome instanceof RecoveryPolicy.Forward forward) {
             return recover(network.at(forward.to(), asked));

@@ -96,6 +96,9 @@ class RpcCodecTest {
                 new Request.Export(-7, 3, null),
                 new Request.Export(-7, 3, KEY),
                 new Request.Recover(),
+                new Request.PreviewRecovery(),
+                new Request.PreviewRemoval("m"),
+                new Request.Starting(new Member("m", "h", 1)),
                 new Request.ReplaceVoter("m"),
                 new Request.Snapshot("m"),
                 new Request.Backup(),
@@ -107,6 +110,7 @@ class RpcCodecTest {
     static Stream<Response> responses() {
         return Stream.of(
                 new Response.Done(),
+                new Response.Preview("x"),
                 new Response.NotLeader(null),
                 new Response.NotLeader(N),
                 new Response.Evicted(3, 77),

@@ -82,6 +82,10 @@ final class ServerProcess {
                 .toList();
     }
 
+    void addOptions(String... more) {
+        options = Stream.concat(options.stream(), Stream.of(more)).toList();
+    }
+
     void moveToNewAddress() {
         String old = address;
         address = FreePorts.address();

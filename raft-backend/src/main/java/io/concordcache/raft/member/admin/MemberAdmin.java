@@ -149,11 +149,14 @@ public final class MemberAdmin implements ClusterAdmin {
         return channels.call(member, new Request.Probe(null, true), STATUS_TIMEOUT)
                 .handle((response, failure) -> response instanceof Response.ProbeResult here
                         ? statusAt(member, here, own)
-                        : MemberStatus.unreachable(
-                                member,
-                                failure instanceof NotSentException
-                                        ? String.valueOf(failure.getMessage())
-                                        : noResponse(STATUS_TIMEOUT)));
+                        : MemberStatus.unreachable(member, whyUnreachable(member, failure)));
+    }
+
+    private String whyUnreachable(Member member, @Nullable Throwable failure) {
+        if (monitor.guard().starting().contains(member.name())) {
+            return "it is starting, and still loads its data";
+        }
+        return failure instanceof NotSentException ? String.valueOf(failure.getMessage()) : noResponse(STATUS_TIMEOUT);
     }
 
     private static String noResponse(Duration timeout) {
@@ -193,6 +196,28 @@ public final class MemberAdmin implements ClusterAdmin {
         } else {
             throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "unsupported request: " + request);
         }
+    }
+
+    /** Describes what a recovery would do now, or throws its refusal. */
+    public Response previewRecovery() {
+        rejectIfStartEmpty("members recover");
+        return recovery.preview(newest -> call(newest, new Request.PreviewRecovery(), CHANGE_TIMEOUT));
+    }
+
+    /** Describes what the removal of a member would do now, or throws its refusal. */
+    public Response previewRemoval(String id) {
+        RatisMember member = replica.member();
+        if (!member.isLeader()) {
+            return forward(new Request.PreviewRemoval(id), CHANGE_TIMEOUT);
+        }
+        Membership now = member.membership();
+        Member removed = findByIdOrName(id, now.all());
+        Membership next = planRemoval(removed, now).without(removed);
+        List<Member> dropped = now.all().stream()
+                .filter(known -> next.find(known.id()) == null)
+                .toList();
+        return new Response.Preview("remove " + dropped + " and continue with the voters " + next.voters()
+                + ", of which " + (next.voters().size() - 1) / 2 + " may fail. No entry is lost");
     }
 
     /** Executes and audits a request from this process. */
@@ -290,8 +315,9 @@ public final class MemberAdmin implements ClusterAdmin {
         if (!(answer instanceof Response.ProbeResult here)
                 || here.status().role() != Role.JOINING
                 || !here.status().member().equals(added)) {
-            throw rejected(added + " is not waiting to join; start it with join and an empty directory"
-                    + " (its response was " + answer + ")");
+            throw rejected(
+                    added + " is not waiting to join; check the address. A new member needs join and a new directory"
+                            + " (its response was " + answer + ")");
         }
         if (member.members().size() == 2) {
             clients.revokeAllAndWait(); // a sole member granted client leases that the others do not know of,
@@ -318,17 +344,28 @@ public final class MemberAdmin implements ClusterAdmin {
         }
         Membership now = member.membership();
         Member removed = findByIdOrName(id, now.all());
+        remove(member, removed, now, planRemoval(removed, now));
+    }
+
+    /** Refuses a removal that could not be committed: it would leave the cluster without a quorum. */
+    private Membership planRemoval(Member removed, Membership now) {
         rejectIfStartEmpty("members remove");
         if (now.all().size() == 1) {
             throw rejected("the last member cannot be removed");
         }
-        remove(
-                member,
-                removed,
-                now,
-                cluster.hasDynamicMembership()
-                        ? voterReconciler.without(removed, now, reachableIds(now, removed))
-                        : now.without(removed));
+        Set<String> reachable = reachableIds(now, removed);
+        if (cluster.hasDynamicMembership()) {
+            return requireOtherVoter(removed, voterReconciler.without(removed, now, reachable));
+        }
+        Membership next = now.without(removed);
+        if (!next.isQuorum(voter -> reachable.contains(voter.id()))) {
+            List<Member> silent = next.voters().stream()
+                    .filter(voter -> !reachable.contains(voter.id()))
+                    .toList();
+            throw new StoreUnavailableException("not removed: the cluster would lose its quorum, because " + silent
+                    + " do not respond. Start them first, or remove them if they are gone for good");
+        }
+        return next;
     }
 
     private void replace(String id) {
@@ -340,7 +377,11 @@ public final class MemberAdmin implements ClusterAdmin {
         Membership now = member.membership();
         Member voter = now.find(id);
         if (voter != null && now.isVoter(id)) {
-            remove(member, voter, now, voterReconciler.replacing(voter, now, reachableIds(now, voter)));
+            remove(
+                    member,
+                    voter,
+                    now,
+                    requireOtherVoter(voter, voterReconciler.replacing(voter, now, reachableIds(now, voter))));
         }
     }
 
@@ -348,11 +389,15 @@ public final class MemberAdmin implements ClusterAdmin {
         return monitor.prober().reachableIds(now.without(except));
     }
 
-    private static void remove(RatisMember leader, Member removed, Membership now, Membership next) {
+    private static Membership requireOtherVoter(Member removed, Membership next) {
         if (next.voters().equals(List.of(removed))) {
             throw new StoreUnavailableException(
                     "not removed: " + removed + " is the only voter, and no learner responds");
         }
+        return next;
+    }
+
+    private static void remove(RatisMember leader, Member removed, Membership now, Membership next) {
         awaitChange(leader.changeMembership(now, next), "removed");
         if (next.all().contains(removed)) { // a learner had to become a voter first
             awaitChange(leader.changeMembership(next, next.without(removed)), "removed");
@@ -432,15 +477,15 @@ public final class MemberAdmin implements ClusterAdmin {
         }
     }
 
-    private void forward(Request request, Duration timeout) {
+    private Response forward(Request request, Duration timeout) {
         Member leader = replica.member().leader();
         if (leader == null || leader.equals(cluster.self())) {
             throw new StoreUnavailableException("not done: no leader is known; an election may be in progress");
         }
-        call(leader, request, timeout);
+        return call(leader, request, timeout);
     }
 
-    private void call(Member member, Request request, Duration timeout) {
+    private Response call(Member member, Request request, Duration timeout) {
         try {
             Response response = channels.call(member, request, timeout)
                     .get(timeout.toMillis() + STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -448,6 +493,7 @@ public final class MemberAdmin implements ClusterAdmin {
             if (failure != null) {
                 throw failure;
             }
+            return response;
         } catch (ExecutionException | TimeoutException e) {
             throw Objects.requireNonNullElse(e.getCause(), e) instanceof NotSentException
                     ? new StoreUnavailableException("not done: " + member + " cannot be reached", e)

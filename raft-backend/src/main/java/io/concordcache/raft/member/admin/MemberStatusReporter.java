@@ -40,6 +40,9 @@ public final class MemberStatusReporter {
     /** Why this member is not part of a working cluster, and what to do; null if no problem is known. */
     private volatile @Nullable String advice;
 
+    /** How far a slow start has come; null at other times. */
+    private volatile @Nullable String startProgress;
+
     public MemberStatusReporter(
             MemberSettings settings,
             StoreDirectory directory,
@@ -62,11 +65,19 @@ public final class MemberStatusReporter {
         advice = problem;
     }
 
+    /** Sets how far a slow start has come; null when it has ended. */
+    public void setStartProgress(@Nullable String progress) {
+        startProgress = progress;
+    }
+
     /** Returns why this member cannot serve, or null if no problem is known. */
     public @Nullable String problem() {
         String own = ownProblem();
         String advised = advice;
-        return own != null || advised == null || leader() != null ? own : advised;
+        if (own != null) {
+            return own;
+        }
+        return advised == null || leader() != null ? startProgress : advised;
     }
 
     /** A fatal error takes precedence, since the member may recover from other problems by itself. */

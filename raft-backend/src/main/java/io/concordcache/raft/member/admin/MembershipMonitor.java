@@ -18,6 +18,7 @@ import io.concordcache.raft.membership.Predecessor;
 import io.concordcache.raft.membership.ProbeResults;
 import io.concordcache.raft.membership.RecoveryPolicy;
 import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.Voters;
 import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.settings.ClusterSettings;
@@ -135,6 +136,9 @@ public final class MembershipMonitor implements AutoCloseable {
         if (bootstrap != null) {
             bootstrap(replica.member(), bootstrap);
         }
+        synchronized (policy) {
+            policy.onServerStarted(System.nanoTime());
+        }
         thread.start();
     }
 
@@ -249,8 +253,10 @@ public final class MembershipMonitor implements AutoCloseable {
         if (closed || replica.memberOrNull() != member) {
             return; // the state that was read may be that of a server which is restarting
         }
+        Voters voters = member.voters();
         Decision decision;
         synchronized (policy) {
+            policy.setJointConsensus(voters != null && !voters.previous().isEmpty());
             decision = policy.decide(probed.peers(), member.hasGroup(), System.nanoTime());
             if (member.hasGroup() || policy.mayVote()) {
                 guard.allowVotes(policy.mayVote());

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 
 /** Carries out {@code concord members recover}; {@link RecoveryPolicy} decides. */
@@ -46,13 +47,31 @@ public final class QuorumRecovery {
         this.channels = channels;
     }
 
-    /** Blocks until the survivors have a leader. */
-    void recover() {
+    /** Describes what {@link #recover} would do now, or throws its refusal. */
+    Response preview(Function<Member, Response> forward) {
         ProbeResults peers = settledPeers();
+        RecoveryPolicy.Outcome outcome = decide(peers);
+        if (outcome instanceof RecoveryPolicy.Forward newest) {
+            return forward.apply(newest.to());
+        }
+        // The state does not show whether there are shards: without a leader, the log may not have been replayed.
+        return new Response.Preview(
+                RecoveryPolicy.describe(peers, ((RecoveryPolicy.Proceed) outcome).membership())
+                        + ". In a cluster with shards, partitioned caches then wait for all other shards, which should be running");
+    }
+
+    private RecoveryPolicy.Outcome decide(ProbeResults peers) {
         RecoveryPolicy.Outcome outcome = monitor.decideRecovery(peers);
         if (outcome instanceof RecoveryPolicy.Refused refused) {
             throw new RequestRejectedException(Reason.NO_CLUSTER, refused.why());
         }
+        return outcome;
+    }
+
+    /** Blocks until the survivors have a leader. */
+    void recover() {
+        ProbeResults peers = settledPeers();
+        RecoveryPolicy.Outcome outcome = decide(peers);
         if (outcome instanceof RecoveryPolicy.Forward forward) {
             forward(forward.to());
         } else if (outcome instanceof RecoveryPolicy.Proceed proceed) {
@@ -75,7 +94,7 @@ public final class QuorumRecovery {
     private ProbeResults settledPeers() {
         long began = System.nanoTime();
         ProbeResults peers = monitor.discover().peers();
-        while (monitor.awaitsSurvivor(peers)) {
+        while (monitor.guard().starting().isEmpty() && monitor.awaitsSurvivor(peers)) {
             if (System.nanoTime() - began > TIMEOUT.toNanos()
                     || Thread.currentThread().isInterrupted()) {
                 throw new StoreUnavailableException(

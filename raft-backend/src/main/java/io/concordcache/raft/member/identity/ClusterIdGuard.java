@@ -9,6 +9,7 @@ import io.concordcache.raft.wire.Envelope;
 import io.concordcache.raft.wire.Request;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -68,12 +69,25 @@ public final class ClusterIdGuard implements ClusterGuard {
                 caller, envelope == null ? ClusterId.NONE : envelope.clusterId(), clusterId(), System.nanoTime());
     }
 
+    /** Records the announcement of a member of this cluster that is loading its data. */
+    public void recordStart(Member member) {
+        peerSeeds.recordStart(member, System.nanoTime());
+    }
+
+    /** Returns the names of the members that are loading their data. */
+    public List<String> starting() {
+        return peerSeeds.starting(System.nanoTime());
+    }
+
     /**
      * Returns why a request is not addressed to this member, or null if it is. Probes and status requests always pass.
      *
      * @param envelope null from a caller of release 0.2.0 or older
      */
     public @Nullable String refusal(Request request, @Nullable Envelope envelope) {
+        if (envelope != null && request instanceof Request.Starting) { // its sender cannot know the incarnations yet
+            return PeerMessagePolicy.refusal(envelope.addressee(), clusterId(), envelope);
+        }
         return envelope == null || request instanceof Request.Probe || request instanceof Request.Status
                 ? null
                 : PeerMessagePolicy.refusal(self.id(), clusterId(), envelope);

@@ -45,7 +45,7 @@ public final class StartDeadline {
 
     /**
      * Extends the deadline by the time elapsed so far, up to a limit, because the leader has deferred the admission
-     * while another member joins.
+     * while another member joins, or another member is still loading its data.
      */
     public void deferred() {
         queuedSeconds = Math.min(elapsedSeconds(), MAX_QUEUED_SECONDS);

@@ -152,6 +152,12 @@ public final class MemberService implements RpcService.Handler {
                 return response;
             }
         }
+        if (request instanceof Request.PreviewRecovery) {
+            return admin.previewRecovery();
+        }
+        if (request instanceof Request.PreviewRemoval removal) {
+            return admin.previewRemoval(removal.id());
+        }
         if (request instanceof Request.Status asked) {
             ClusterStatus status = admin.status();
             if (!asked.wantsActivity()) {

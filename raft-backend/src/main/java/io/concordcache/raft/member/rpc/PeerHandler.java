@@ -49,6 +49,9 @@ public final class PeerHandler implements MemberService.RequestHandler {
             return snapshots.readChunk(fetch);
         } else if (request instanceof Request.Probe probe) {
             return probeResponse(probe);
+        } else if (request instanceof Request.Starting starting) {
+            monitor.guard().recordStart(starting.self());
+            return new Response.Done();
         }
         return null;
     }
