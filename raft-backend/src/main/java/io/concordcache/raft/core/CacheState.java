@@ -229,6 +229,12 @@ public final class CacheState {
         countAmendment();
     }
 
+    /** Returns the timestamp of the last {@link ShardCommand.Trim} of a partition that this replica has applied; 0 for none. */
+    public long lastTrim(long partitionId) {
+        PartitionData partition = shards.data(partitionId);
+        return partition == null ? 0 : partition.lastTrim();
+    }
+
     private void countAmendment() {
         long before = timesAmended; // single writer
         timesAmended = before + 1;

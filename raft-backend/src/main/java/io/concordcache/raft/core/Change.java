@@ -33,7 +33,10 @@ public record Change(
         ATTACHED,
         /** An entry left with its hash slot, or its slot was cleared. Not published to listeners. */
         DETACHED,
-        /** A partition has given up slots. Only a router sees this and the following kinds. */
+        /**
+         * A partition has given up slots; the key is their {@link SlotSet}, or empty in release 0.3.0. Only a router sees this and the
+         * following kinds.
+         */
         SLOTS_RELEASED,
         /** A partition has received slots; the key is a {@link SlotArrival}. */
         SLOTS_ACTIVATED,

@@ -606,7 +606,9 @@ public sealed interface Command {
     record Sharding(ShardCommand step) implements Command {
         @Override
         public int level() {
-            return step instanceof RecoveryStep ? FeatureLevel.SHARD_RECOVERY : FeatureLevel.PARTITIONED_CACHES;
+            return step instanceof RecoveryStep || step instanceof ShardCommand.Trim
+                    ? FeatureLevel.SHARD_RECOVERY
+                    : FeatureLevel.PARTITIONED_CACHES;
         }
 
         @Override

@@ -27,7 +27,7 @@ public final class FeatureLevel {
     /** Adds {@link Mutation.Extend}. */
     public static final int DEFERRED_ACCESS = 3;
 
-    /** Adds the {@link RecoveryStep}s and their snapshot records. */
+    /** Adds the {@link RecoveryStep}s with their snapshot records, and {@link ShardCommand.Trim}. */
     public static final int SHARD_RECOVERY = 3;
 
     /** The highest level that this release supports. */

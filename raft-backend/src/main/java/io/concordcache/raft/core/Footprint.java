@@ -17,6 +17,9 @@ public final class Footprint {
     /** The overhead of an empty cache: its definition, reader and revisions. */
     public static final int CACHE_BYTES = 2048;
 
+    /** The step in which {@link #historyBytes} grows. */
+    public static final int HISTORY_STEP_BYTES = WriteHistory.GENERATION_BYTES;
+
     /** The per-entry overhead that the sizing rule assumes, in addition to key and value. */
     static final int NOMINAL_ENTRY_BYTES = 140;
 

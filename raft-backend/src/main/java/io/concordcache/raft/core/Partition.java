@@ -82,7 +82,7 @@ public record Partition(
     }
 
     /** Returns this shard's share of a bound of the whole cache. */
-    long share(long bound) {
+    public long share(long bound) {
         int slots = owned.size();
         return bound == CacheDefinition.UNBOUNDED
                 ? bound

@@ -26,6 +26,12 @@ final class PartitionData {
     private final List<SlotChunk> staged = new ArrayList<>();
     private volatile Partition partition;
 
+    /** What the staged entries are charged: as much as when they are stored, so that the activation needs no room. */
+    private long stagedBytes;
+
+    /** See {@link CacheState#lastTrim}. */
+    private volatile long lastTrim;
+
     /** Null before the first write of an enrolled shard. */
     private @Nullable SlotWriteTimes writeTimes;
 
@@ -98,6 +104,16 @@ final class PartitionData {
     void free() {
         discardStaged();
         state.footprint().add(Footprint.Counter.CACHES, writeTimes == null ? 0 : -SlotWriteTimes.HEAP_BYTES);
+    }
+
+    Outcome trim(long stamp) {
+        lastTrim = stamp;
+        state.redefine(Objects.requireNonNull(state.cache(info.id()))); // makes the leader review the bounds
+        return HELD;
+    }
+
+    long lastTrim() {
+        return lastTrim;
     }
 
     void thaw() {
@@ -209,12 +225,15 @@ final class PartitionData {
 
     void addStaged(SlotChunk chunk) {
         staged.add(chunk);
-        state.footprint().add(Footprint.Counter.PINNED, chunk.heapBytes(state.footprint(), false));
+        boolean isBounded = Objects.requireNonNull(state.reader(info.id())).isBounded();
+        long bytes = chunk.heapBytes(state.footprint(), isBounded);
+        stagedBytes += bytes;
+        state.footprint().add(Footprint.Counter.PINNED, bytes);
     }
 
     private void discardStaged() {
-        Footprint footprint = state.footprint();
-        staged.forEach(chunk -> footprint.add(Footprint.Counter.PINNED, -chunk.heapBytes(footprint, false)));
+        state.footprint().add(Footprint.Counter.PINNED, -stagedBytes);
+        stagedBytes = 0;
         staged.clear();
     }
 
@@ -227,7 +246,8 @@ final class PartitionData {
             move = new Partition.Outgoing(moveId, move.target(), move.slots(), move.deadlineMillis(), stamp);
             update(partition.withOutgoing(move).losing(move.slots(), stamp));
             removeSlots(move.slots(), stamp, changes);
-            changes.add(marker(Change.Kind.SLOTS_RELEASED, stamp));
+            changes.add(new Change(
+                    Change.Kind.SLOTS_RELEASED, info.id(), move.slots().toBytes(), null, null, stamp));
         }
         return new Outcome(Outcome.Status.HELD, 0, null, move.released());
     }
@@ -249,7 +269,9 @@ final class PartitionData {
         }
         CacheData cache = cache();
         changes.add(new SlotArrival(move.source(), released).toChange(info.id(), stamp));
-        for (SlotChunk chunk : staged) {
+        List<SlotChunk> chunks = staged();
+        discardStaged(); // first, or the evictor could see the entries counted twice
+        for (SlotChunk chunk : chunks) {
             for (SlotChunk.KeyedEntry each : chunk.entries()) {
                 if (!each.entry().isExpiredAt(Stamp.millis(released))) { // otherwise the source has reported its expiry
                     cache.attach(each.key(), each.entry(), stamp, changes);
@@ -259,7 +281,6 @@ final class PartitionData {
                     .forEach(
                             lock -> cache.addLock(lock.key(), new CacheData.Lock(lock.token(), lock.deadlineMillis())));
         }
-        discardStaged();
         addSlots(partition.withIncoming(null), move.slots(), stamp);
         return HELD;
     }

@@ -23,6 +23,7 @@ public sealed interface ShardCommand
                 ShardCommand.Activate,
                 ShardCommand.EndMove,
                 ShardCommand.Repair,
+                ShardCommand.Trim,
                 ShardCommand.ClearSlots {
     /** Applies this step. Called by the state machine. */
     Outcome applyTo(ShardLedger ledger, long stamp, List<Change> changes);
@@ -193,6 +194,14 @@ public sealed interface ShardCommand
         @Override
         public void touches(Command.Touched touched) {
             touched.cache(partitionId);
+        }
+    }
+
+    /** Makes the leader evict what moves have left above this shard's share of the bounds. Changes no replicated state itself. */
+    record Trim(long partitionId) implements ShardCommand {
+        @Override
+        public Outcome applyTo(ShardLedger ledger, long stamp, List<Change> changes) {
+            return ledger.step(partitionId, part -> part.trim(stamp));
         }
     }
 

@@ -17,9 +17,12 @@ public record SlotChunk(List<KeyedEntry> entries, List<KeyLock> locks) {
 
     /** Returns the estimated heap use of the entries once they are stored. */
     public long heapBytes(Footprint costs, boolean bounded) {
-        return entries.stream()
-                .mapToLong(each -> costs.entryBytes(each.key, each.entry, bounded))
-                .sum();
+        int slots =
+                SlotSet.ofKeys(entries.stream().map(KeyedEntry::key).toList()).size();
+        return costs.tableBytes(entries.size(), slots, bounded)
+                + entries.stream()
+                        .mapToLong(each -> costs.entryBytes(each.key, each.entry, bounded))
+                        .sum();
     }
 
     SlotChunk only(SlotSet slots) {

@@ -25,6 +25,8 @@ final class WriteHistory {
 
     private static final int SLOTS = 16_384;
 
+    static final int GENERATION_BYTES = SLOTS * (Integer.BYTES + Long.BYTES);
+
     /** An open-addressing table from hash to timestamp. Only the newest generation changes. */
     static final class Generation {
         private final int[] hashes;
@@ -87,7 +89,7 @@ final class WriteHistory {
     }
 
     long heapBytes() {
-        return (long) generations.size() * SLOTS * (Integer.BYTES + Long.BYTES);
+        return (long) generations.size() * GENERATION_BYTES;
     }
 
     void raiseFloor(long stamp) {

@@ -7,17 +7,22 @@ import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.SlotSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +41,9 @@ public final class EvictionPlanner {
 
     /** One call of {@link #reclaim} frees its bytes in at least this many steps, each from the coldest cache. */
     private static final int RECLAIM_STEPS = 4;
+
+    private static final Set<Change.Kind> SLOT_CHANGES =
+            Set.of(Change.Kind.SLOTS_RELEASED, Change.Kind.SLOTS_ACTIVATED, Change.Kind.SLOTS_CLEARED);
 
     private final Runnable manyReads;
     private final EvictionListener listener;
@@ -122,10 +130,16 @@ public final class EvictionPlanner {
 
     /** Processes applied changes; returns the resulting evictions, which the caller writes to the log. */
     public List<Command.Write> applied(List<Change> changes, CacheState state) {
+        long since = lastStamp;
         lastStamp = state.lastStamp();
-        List<Command.Write> evictions =
-                state.timesAmended() == policiesAmended ? List.of() : applyDefinitionUpdates(changes, state);
+        Set<Long> moved = state.shards().hasPartitions() ? absorbMoves(changes, state) : Set.of();
+        List<Command.Write> evictions = state.timesAmended() == policiesAmended && moved.isEmpty()
+                ? List.of()
+                : applyDefinitionUpdates(since, state);
         for (Change change : changes) {
+            if (!moved.isEmpty() && moved.contains(change.cacheId())) {
+                continue;
+            }
             if (change.kind() == Change.Kind.DESTROYED) {
                 policies.remove(change.cacheId());
                 reads.remove(change.cacheId());
@@ -168,23 +182,42 @@ public final class EvictionPlanner {
         policies.values().forEach(known -> known.ifPresent(EvictionPolicy::restore));
     }
 
-    /** Applies updated cache definitions, whose bounds may have changed. */
-    private List<Command.Write> applyDefinitionUpdates(List<Change> changes, CacheState state) {
-        policiesAmended = state.timesAmended();
-        List<Command.Write> evictions = new ArrayList<>();
-        for (Change change :
-                changes) { // a partition's bounds shrink with its slots, whose entries must not count against them
-            if (change.kind() == Change.Kind.DETACHED) {
-                policies.getOrDefault(change.cacheId(), Optional.empty())
-                        .ifPresent(policy -> evictions.addAll(policy.apply(change, List.of())));
+    /** Processes the changes of the bounded partitions whose slots have changed, and returns their ids. */
+    private Set<Long> absorbMoves(List<Change> changes, CacheState state) {
+        Set<Long> moved = new HashSet<>();
+        for (Change change : changes) {
+            long id = change.cacheId();
+            CacheInfo share =
+                    SLOT_CHANGES.contains(change.kind()) ? bounded(id, state).orElse(null) : null;
+            EvictionPolicy policy = share == null ? null : policy(id, state);
+            if (share != null && policy != null && moved.add(id)) {
+                policy.absorb(changes.stream().filter(each -> each.cacheId() == id), share.definition());
             }
         }
+        return moved;
+    }
+
+    /** Whether this is a partition whose coordinator enforces the bounds of the whole cache. */
+    private static boolean mayExceedShare(long cacheId, CacheState state) {
+        Partition partition = state.shards().partition(cacheId);
+        return partition != null
+                && !partition.owned().equals(SlotSet.ALL)
+                && state.shards().registry().isEnrolled();
+    }
+
+    /** Applies updated cache definitions, whose bounds may have changed, and the trims after a timestamp. */
+    private List<Command.Write> applyDefinitionUpdates(long since, CacheState state) {
+        policiesAmended = state.timesAmended();
+        List<Command.Write> evictions = new ArrayList<>();
         for (CacheInfo info : state.storedCaches()) {
             Optional<EvictionPolicy> known = policies.get(info.id());
             if (!info.definition().isBounded()) {
                 policies.remove(info.id());
             } else if (known != null && known.isPresent()) {
                 evictions.addAll(known.get().setBounds(info.definition()));
+                if (state.lastTrim(info.id()) > since || !mayExceedShare(info.id(), state)) {
+                    evictions.addAll(known.get().trim());
+                }
             } else {
                 policies.remove(info.id());
                 createPolicy(info, state, evictions);
@@ -196,12 +229,16 @@ public final class EvictionPlanner {
     /** Creates a policy for a cache that already has entries, without copying them. */
     private void createPolicy(CacheInfo info, CacheState state, List<Command.Write> evictions) {
         EvictionPolicy policy = new EvictionPolicy(info, listener);
-        for (Bytes key : state.keys(info.id())) {
+        Stream<Change> asIfNew = state.keys(info.id()).stream().mapMulti((key, changes) -> {
             Entry entry = state.get(info.id(), key);
             if (entry != null) {
-                Change asIfNew = new Change(Change.Kind.CREATED, info.id(), key, null, entry, entry.version());
-                evictions.addAll(policy.apply(asIfNew, List.of()));
+                changes.accept(new Change(Change.Kind.CREATED, info.id(), key, null, entry, entry.version()));
             }
+        });
+        if (mayExceedShare(info.id(), state)) {
+            policy.absorb(asIfNew, info.definition());
+        } else {
+            asIfNew.forEachOrdered(change -> evictions.addAll(policy.apply(change, List.of())));
         }
         policies.put(info.id(), Optional.of(policy));
     }

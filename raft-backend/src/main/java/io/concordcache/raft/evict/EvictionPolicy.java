@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * ratio. Once the byte limit is reached, an entry weighs the larger of its shares of the two bounds, so that both hold.
  *
  * <p>The memory budget {@link #shrink}s the capacity below the bounds, so that the same policy chooses its victims,
- * until the capacity is {@link #restore}d.
+ * until the capacity is {@link #restore}d. A move can leave a partition above its share of the bounds; it then keeps
+ * that size as its capacity until it is {@link #trim}med.
  */
 final class EvictionPolicy {
     /** The weight of a small entry; large enough that rounding does not matter. */
@@ -62,6 +64,9 @@ final class EvictionPolicy {
     private boolean isShrunk;
 
     private long writesSinceReview;
+
+    /** The size after the last move, in the unit of the capacity, which is at least this; otherwise 0. */
+    private long kept;
 
     private static final class TrackedEntry {
         final long version;
@@ -98,6 +103,7 @@ final class EvictionPolicy {
         if (isSame) {
             return List.of();
         }
+        kept = 0;
         total = total(now);
         if (weighted || now.maxEntries() == CacheDefinition.UNBOUNDED) {
             switchToWeights();
@@ -110,9 +116,40 @@ final class EvictionPolicy {
         return drainVictims();
     }
 
+    /** Records the changes of a move, applies the new share of the bounds, and evicts nothing. */
+    synchronized void absorb(Stream<Change> changes, CacheDefinition share) {
+        isShrunk = false;
+        kept = Long.MAX_VALUE;
+        eviction().setMaximum(capacity());
+        changes.forEachOrdered(this::track);
+        boolean wasWeighted = weighted;
+        boolean isSame = share.equals(definition);
+        definition = share;
+        total = total(share);
+        weighted = share.maxEntries() == CacheDefinition.UNBOUNDED || bytes > share.maxBytes();
+        if (weighted != wasWeighted || (weighted && !isSame)) {
+            rebuild();
+        }
+        kept = size();
+        eviction().setMaximum(capacity());
+    }
+
+    /** Enforces the bounds after {@link #absorb}; returns the resulting evictions. */
+    synchronized List<Command.Write> trim() {
+        kept = 0;
+        if (eviction().getMaximum() > capacity()) {
+            eviction().setMaximum(capacity());
+        }
+        return drainVictims();
+    }
+
+    private long capacity() {
+        return Math.max(kept, weighted ? (long) total : definition.maxEntries());
+    }
+
     private Cache<Bytes, TrackedEntry> byCount() {
         return Caffeine.newBuilder()
-                .maximumSize(definition.maxEntries())
+                .maximumSize(capacity())
                 .executor(Runnable::run)
                 .evictionListener(this::onEviction)
                 .build();
@@ -120,7 +157,7 @@ final class EvictionPolicy {
 
     private Cache<Bytes, TrackedEntry> byWeight() {
         return Caffeine.newBuilder()
-                .maximumWeight((long) total)
+                .maximumWeight(capacity())
                 .weigher((Bytes key, TrackedEntry entry) -> weight(entry.bytes))
                 .executor(Runnable::run)
                 .evictionListener(this::onEviction)
@@ -184,7 +221,7 @@ final class EvictionPolicy {
     synchronized void restore() {
         if (isShrunk) {
             isShrunk = false;
-            eviction().setMaximum(weighted ? (long) total : definition.maxEntries());
+            eviction().setMaximum(capacity());
         }
     }
 
@@ -209,6 +246,14 @@ final class EvictionPolicy {
     /** Records reads and a subsequent change; returns the resulting evictions. */
     synchronized List<Command.Write> apply(Change change, List<Bytes> readsBefore) {
         recordReads(readsBefore, change.stamp() - 1);
+        track(change);
+        if (!weighted && bytes > definition.maxBytes()) {
+            switchToWeights();
+        }
+        return change.kind() == Change.Kind.CLEARED ? trim() : drainVictims();
+    }
+
+    private void track(Change change) {
         switch (change.kind()) {
             case CREATED, UPDATED, ATTACHED -> {
                 Entry entry = Objects.requireNonNull(change.after());
@@ -228,7 +273,6 @@ final class EvictionPolicy {
             }
             case TOUCHED, DESTROYED, SLOTS_RELEASED, SLOTS_ACTIVATED, SLOTS_CLEARED -> {}
         }
-        return drainVictims();
     }
 
     private List<Command.Write> drainVictims() {
@@ -256,13 +300,11 @@ final class EvictionPolicy {
         TrackedEntry before = entries.asMap().put(key, entry);
         bytes -= before == null ? 0 : before.bytes;
         peakEntries = Math.max(peakEntries, entries.estimatedSize());
-        if (!weighted && bytes > definition.maxBytes()) {
-            switchToWeights();
-        }
     }
 
     /** Switches to eviction by weight. */
     private void switchToWeights() {
+        kept = (long) (kept * (total / definition.maxEntries()));
         weighted = true;
         isShrunk = false;
         rebuild();

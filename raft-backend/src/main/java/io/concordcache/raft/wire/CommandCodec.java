@@ -207,6 +207,18 @@ public final class CommandCodec {
         }
     }
 
+    /** Returns the partition into which the command with this first chunk imports entries; null for other commands. Never throws. */
+    public static @Nullable Long importTarget(Bytes firstPart) {
+        ByteReader in = new ByteReader(ByteBuffer.wrap(firstPart.unwrap()));
+        try {
+            return EnumCodec.read(in, CommandTag.values(), "command") == CommandTag.SHARDING
+                    ? ShardCodec.readImportTarget(in)
+                    : null;
+        } catch (CorruptDataException e) {
+            return null;
+        }
+    }
+
     /** Inspects the first chunk of a command. Never throws: a malformed command is rejected with its last chunk. */
     public static Head head(Bytes firstPart) {
         ByteReader in = new ByteReader(ByteBuffer.wrap(firstPart.unwrap()));

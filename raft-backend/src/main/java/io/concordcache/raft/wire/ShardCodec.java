@@ -12,6 +12,7 @@ import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Topology;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the values of the shard protocol, for log entries, snapshots and messages. */
 final class ShardCodec {
@@ -29,7 +30,8 @@ final class ShardCodec {
         END_MOVE,
         REPAIR,
         CLEAR_SLOTS,
-        RECOVERY
+        RECOVERY,
+        TRIM
     }
 
     private ShardCodec() {}
@@ -74,6 +76,8 @@ final class ShardCodec {
         } else if (step instanceof ShardCommand.ClearSlots clear) {
             begin(out, StepTag.CLEAR_SLOTS, clear.partitionId());
             writeSlots(out, clear.slots());
+        } else if (step instanceof ShardCommand.Trim trim) {
+            begin(out, StepTag.TRIM, trim.partitionId());
         } else if (step instanceof RecoveryStep recovery) {
             begin(out, StepTag.RECOVERY);
             RecoveryCodec.writeStep(out, recovery);
@@ -112,9 +116,19 @@ final class ShardCodec {
             case END_MOVE -> new ShardCommand.EndMove(in.readLong(), in.readLong(), in.readLong());
             case REPAIR ->
                 new ShardCommand.Repair(in.readLong(), in.readLong(), readSlots(in), readSlots(in), in.readLong());
+            case TRIM -> new ShardCommand.Trim(in.readLong());
             case RECOVERY -> RecoveryCodec.readStep(in);
             case CLEAR_SLOTS -> new ShardCommand.ClearSlots(in.readLong(), readSlots(in));
         };
+    }
+
+    /** Reads the start of a step, and returns its partition if it is an import. */
+    static @Nullable Long readImportTarget(ByteReader in) {
+        if (EnumCodec.read(in, StepTag.values(), "shard step") != StepTag.IMPORT) {
+            return null;
+        }
+        var unusedEpoch = in.readLong();
+        return in.readLong();
     }
 
     static int readInt(ByteReader in) {

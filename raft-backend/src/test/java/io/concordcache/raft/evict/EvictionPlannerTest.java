@@ -13,8 +13,17 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.RecoveryStep;
+import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.ShardGroup;
+import io.concordcache.raft.core.ShardRegistry;
+import io.concordcache.raft.core.SlotSet;
+import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.wire.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
@@ -24,6 +33,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A leader that logs the policy's victims keeps its caches within their bounds. */
 class EvictionPlannerTest {
@@ -396,5 +407,55 @@ class EvictionPlannerTest {
         fill(create("count", 10, 1 << 20), 50, 100);
         fill(create("size", 1_000, 2_000), 50, 100);
         assertThat(causes).containsExactly("count MAX_ENTRIES", "size MAX_BYTES");
+    }
+
+    private long step(ShardCommand step) {
+        Outcome outcome = apply(new Command.Sharding(step)).outcomes().get(0).get(0);
+        assertThat(outcome.held()).isTrue();
+        return outcome.afterVersion();
+    }
+
+    /** Fills a cache to its bounds, and moves half of its slots away, but none of its entries. */
+    private long skewedPartition(long maxEntries, long maxBytes, ShardRegistry registry) {
+        apply(new Command.SetLevel(FeatureLevel.LATEST));
+        step(new RecoveryStep.Enroll(0, Topology.INITIAL, registry));
+        step(new ShardCommand.SetTopology(Topology.INITIAL.next(Topology.INITIAL.shards())));
+        apply(new Command.CreateCache(
+                new CacheDefinition("p", ExpiryRule.ETERNAL, maxEntries, maxBytes, new TreeMap<>())
+                        .withPartitioned(true)));
+        long id = Partition.idOf(machine.state().cache("p").id());
+        for (int i = 0; i < 100; i++) {
+            put(id, i, i % 10 == 0 ? 906 : 6);
+        }
+        SlotSet empty = SlotSet.where(slot -> slot % 2 == 0)
+                .minus(SlotSet.ofKeys(List.copyOf(machine.state().keys(id))));
+        long epoch = step(new ShardCommand.BeginRound());
+        step(new ShardCommand.Freeze(epoch, id, 1, empty, 1, 1_000));
+        step(new ShardCommand.Release(epoch, id, epoch));
+        return id;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, " + CacheDefinition.UNBOUNDED, CacheDefinition.UNBOUNDED + ", 10000", "100, 10000"})
+    void aPartitionKeepsWhatAMoveLeavesUntilItIsTrimmed(long maxEntries, long maxBytes) {
+        long id = skewedPartition(
+                maxEntries, maxBytes, new ShardRegistry(Map.of(0L, ShardGroup.UNKNOWN), Set.of(), false));
+        write(evictions.onLeadershipGained(machine.state()));
+        put(id, 1, 6);
+        assertThat(machine.state().size(id)).isEqualTo(100);
+
+        put(id, 100, 6);
+        assertThat(machine.state().size(id)).as("it does not grow").isLessThanOrEqualTo(100);
+
+        step(new ShardCommand.Trim(id));
+        CacheDefinition share = machine.state().cache(id).definition();
+        assertThat((long) machine.state().size(id)).isBetween(1L, share.maxEntries());
+        assertThat(bytes(id)).isLessThanOrEqualTo(share.maxBytes());
+    }
+
+    @Test
+    void aPartitionThatNoCoordinatorWouldTrimEnforcesItsShare() {
+        assertThat(machine.state().size(skewedPartition(100, CacheDefinition.UNBOUNDED, ShardRegistry.NONE)))
+                .isEqualTo(50);
     }
 }

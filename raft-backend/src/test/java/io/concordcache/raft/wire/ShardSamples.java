@@ -100,7 +100,8 @@ public final class ShardSamples {
             new RecoveryStep.Discard(3, 4, PARTITION, SOME),
             new RecoveryStep.RestoreTopology(4, 1, TOPOLOGY, REGISTRY, 3),
             new RecoveryStep.RestoreCache(new ShardCommand.Define(3, INFO, 4, 5)),
-            new RecoveryStep.AllowEviction(true));
+            new RecoveryStep.AllowEviction(true),
+            new ShardCommand.Trim(PARTITION));
 
     private ShardSamples() {}
 

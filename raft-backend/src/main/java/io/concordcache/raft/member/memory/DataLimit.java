@@ -53,7 +53,7 @@ public record DataLimit(long bytes, long peakBytes, String member) {
         long used = used(state);
         long room = Long.MAX_VALUE;
         if (cost.growth() > 0) {
-            room = bytes - used - cost.growth() - cost.smallGrowth();
+            room = (cost.mustNotEvict() ? forMoves(bytes) : bytes) - used - cost.growth() - cost.smallGrowth();
         } else if (cost.smallGrowth() > 0) {
             // Removals add to the history, and must not use up the reserve.
             long history = Math.min(state.footprint().historyBytes(), share(BOOKKEEPING));
@@ -88,7 +88,8 @@ public record DataLimit(long bytes, long peakBytes, String member) {
 
     /** Returns how far a move may fill a data limit if there are entries that could be evicted: safely below the start of eviction. */
     public static long forMoves(long limitBytes) {
-        return (long) (limitBytes * EVICTION_END);
+        double history = Math.min(limitBytes * BOOKKEEPING, Footprint.HISTORY_STEP_BYTES); // an activation adds to it
+        return (long) Math.min(limitBytes * EVICTION_END, limitBytes * (EVICTION_START - EVICTION_STEP) - history);
     }
 
     boolean hasAmpleSpace(CacheState state) {

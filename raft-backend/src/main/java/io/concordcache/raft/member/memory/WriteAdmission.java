@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the replicated data within the memory budget, on the leader. An entry that does not fit is not appended: its sender retries if
- * eviction can make room, and gets {@code STORE_FULL} if not. Thread-safe; does not block.
+ * eviction can make room, and gets {@code STORE_FULL} if not. A move evicts only with the operator's consent.
+ * Thread-safe; does not block.
  */
 public final class WriteAdmission implements LogWriter.Admission {
     private static final RateLimitedLogger REFUSALS =
@@ -90,6 +91,14 @@ public final class WriteAdmission implements LogWriter.Admission {
     }
 
     private RuntimeException notAdmitted(LogEntry entry, CacheState state, DataLimit now, long room, WriteCost cost) {
+        if (cost.mustNotEvict()) {
+            return new RequestRejectedException(
+                    RequestRejectedException.Reason.STORE_FULL,
+                    "more slots do not fit without evicting entries: " + now.describe(state) + ", and moves stop at "
+                            + DataLimit.format(DataLimit.forMoves(now.bytes()))
+                            + ". Remove entries, raise memory.max and the heap, or accept the evictions with:"
+                            + " concord shards rebalance --evict");
+        }
         // A chunked command can also wait for others to finish; a small write is not held up by an abandoned one.
         long transfers = cost.peak() > 0 ? WriteCost.TRANSFER_COPIES * state.transferBytes() : 0;
         if (-room <= now.reclaimable(state) + transfers) {

@@ -35,6 +35,7 @@ final class WriteCost {
     private long fills;
     private long peak;
     private boolean completesTransfer;
+    private boolean mustNotEvict;
 
     WriteCost(List<Command> commands, CacheState state) {
         this.state = state;
@@ -66,6 +67,11 @@ final class WriteCost {
         return completesTransfer;
     }
 
+    /** Returns whether the entry has data of a move that could cause evictions, which the operator has not allowed. */
+    boolean mustNotEvict() {
+        return mustNotEvict;
+    }
+
     private void add(Command command) {
         if (command instanceof Command.Write write) {
             add(write);
@@ -86,11 +92,22 @@ final class WriteCost {
             smallGrowth += isNew ? Footprint.CACHE_BYTES : 0;
         } else if (command instanceof Command.Sharding sharding
                 && sharding.step() instanceof ShardCommand.Import stage) {
-            CacheReader partition = state.reader(stage.partitionId());
-            growth += stage.chunk().heapBytes(state.footprint(), partition != null && partition.isBounded());
+            addImport(stage.partitionId(), stage.chunk().heapBytes(state.footprint(), isBounded(stage.partitionId())));
         } else if (command instanceof Command.Part part) {
             add(part);
         }
+    }
+
+    private void addImport(long partitionId, long bytes) {
+        growth += bytes;
+        mustNotEvict |= bytes > 0
+                && !state.shards().registry().mayEvict()
+                && (state.footprint().evictableBytes() > 0 || isBounded(partitionId));
+    }
+
+    private boolean isBounded(long cacheId) {
+        CacheReader cache = state.reader(cacheId);
+        return cache != null && cache.isBounded();
     }
 
     private void add(Command.Write write) {
@@ -133,6 +150,10 @@ final class WriteCost {
             long size = (long) part.count() * part.content().length();
             CommandCodec.Head head = CommandCodec.head(part.content());
             peak += TRANSFER_COPIES * size + (long) head.writes() * DECODED_WRITE_BYTES;
+            Long partitionId = CommandCodec.importTarget(part.content());
+            if (partitionId != null) {
+                addImport(partitionId, size); // an upper bound, since a refused last chunk leaves the others in memory
+            }
             Slot first = head.firstStored();
             // The last chunk is checked exactly. This rejects early a command that probably adds data and cannot fit.
             if (first != null && state.get(first.cacheId(), first.key()) == null) {
