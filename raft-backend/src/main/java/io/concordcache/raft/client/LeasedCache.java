@@ -133,6 +133,10 @@ final class LeasedCache {
                 .complete(result);
     }
 
+    void resize(long maxEntries) {
+        map.resize(maxEntries);
+    }
+
     void close() {
         lease.nearCache().close(cacheId);
         map.close();

@@ -310,6 +310,14 @@ final class NearCacheReader implements EntryReader {
     }
 
     @Override
+    public void resize(long maxEntries) {
+        copies.resize(maxEntries);
+        if (leased != null) {
+            leased.resize(maxEntries);
+        }
+    }
+
+    @Override
     public long copyHits() {
         return hits.sum();
     }

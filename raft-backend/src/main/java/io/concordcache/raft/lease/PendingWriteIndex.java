@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Maps each key that a range of log entries writes to the index of the latest such entry. Several threads may mark and
@@ -17,6 +18,10 @@ final class PendingWriteIndex {
 
     private record Marked(long index, List<Command> commands) {}
 
+    private record MarkedMove(long index, MoveTracker.Move move) {}
+
+    private final MoveTracker tracker = new MoveTracker();
+    private final List<MarkedMove> moves = new CopyOnWriteArrayList<>();
     private final Map<Long, Map<Bytes, Long>> keys = new ConcurrentHashMap<>();
     private final Map<Long, Long> caches = new ConcurrentHashMap<>();
     private final Deque<Marked> order = new ArrayDeque<>();
@@ -29,12 +34,19 @@ final class PendingWriteIndex {
         return highest;
     }
 
-    /** Returns the highest index that marks this key, its cache, or everything. */
+    /** Returns the highest index that marks this key, its slot, its cache, or everything. */
     long of(long cacheId, Bytes key) {
         long found = everything;
         Long whole = caches.get(cacheId);
         if (whole != null) {
             found = Math.max(found, whole);
+        }
+        if (!moves.isEmpty()) {
+            for (MarkedMove marked : moves) {
+                if (marked.move.partitionId() == cacheId && marked.move.slots().containsKey(key)) {
+                    found = Math.max(found, marked.index);
+                }
+            }
         }
         Map<Bytes, Long> ofCache = keys.get(cacheId);
         Long single = ofCache == null ? null : ofCache.get(key);
@@ -63,6 +75,11 @@ final class PendingWriteIndex {
                 everything = Math.max(everything, index);
             }
             return part.isAtomicOverKeys();
+        }
+        MoveTracker.Move move = tracker.observe(command);
+        if (move != null) {
+            moves.add(new MarkedMove(index, move));
+            return true;
         }
         Marking marking = new Marking(index);
         command.touches(marking);
@@ -138,6 +155,7 @@ final class PendingWriteIndex {
 
         @Override
         public void cache(long cacheId) {
+            moves.removeIf(marked -> marked.index <= upTo);
             caches.computeIfPresent(cacheId, (id, index) -> index <= upTo ? null : index);
             // A destroyed cache is never marked again; for any other the next mark creates the map again.
             keys.computeIfPresent(cacheId, (id, of) -> of.isEmpty() ? null : of);

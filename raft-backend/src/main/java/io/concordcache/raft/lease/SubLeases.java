@@ -3,7 +3,9 @@ package io.concordcache.raft.lease;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.SlotSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -157,6 +159,7 @@ public final class SubLeases {
             new TreeSet<>(Comparator.<Registration>comparingLong(note -> note.expiresAtMillis)
                     .thenComparingLong(note -> note.number));
     private final KeyWriteSketch writeSketch = new KeyWriteSketch();
+    private final MoveTracker moves = new MoveTracker();
     private final ClientProbation probation;
     private final InvalidationCollector touching = new InvalidationCollector();
 
@@ -524,7 +527,10 @@ public final class SubLeases {
         touching.index = at;
         for (int i = 0; i < commands.size(); i++) { // avoids allocating an iterator
             Command command = commands.get(i);
-            if (!(command instanceof Command.Part part)) {
+            MoveTracker.Move move = moves.observe(command);
+            if (move != null) {
+                touching.slots(move.partitionId(), move.slots());
+            } else if (!(command instanceof Command.Part part)) {
                 command.touches(touching);
             } else if (part.isAtomicOverKeys()) { // the last chunk applies the whole command, whose keys are unknown
                 return revokeAllFrom(at, now);
@@ -534,6 +540,11 @@ public final class SubLeases {
             touching.drop(expiring.first());
         }
         return touching.told.isEmpty() ? List.of() : touching.drain(now);
+    }
+
+    /** Optional, before a release is appended: narrows its invalidations from the candidates of the move to the frozen slots. */
+    public synchronized void releasing(long partitionId, Partition.Outgoing move) {
+        moves.frozen(partitionId, move);
     }
 
     /** Handles log truncation: invalidations that held back a later index now hold back the rewritten one. */
@@ -562,11 +573,31 @@ public final class SubLeases {
             writeSketch.write(cacheId, key, index);
             KeyHolderIndex.HeldKey<Lease> held = holders.find(cacheId, key);
             if (held != null) {
-                for (Lease lease : List.copyOf(held.holders)) {
-                    Registration note = lease.copies.get(held);
-                    if (note != null) {
-                        drop(note);
-                    }
+                dropAll(held);
+            }
+        }
+
+        /** Names the keys, which clients of all releases understand, unless they are too many for a message. */
+        void slots(long partitionId, SlotSet slots) {
+            List<KeyHolderIndex.HeldKey<Lease>> moving = holders.ofCache(partitionId).stream()
+                    .filter(held -> slots.containsKey(held.slot.key()))
+                    .toList();
+            if (moving.stream()
+                            .mapToLong(held -> 2L * Long.BYTES + held.slot.key().length())
+                            .sum()
+                    > MAX_QUEUED_BYTES) {
+                cache(partitionId);
+            } else {
+                writeSketch.writeAll(index); // affects only the reads in flight
+                moving.forEach(this::dropAll);
+            }
+        }
+
+        private void dropAll(KeyHolderIndex.HeldKey<Lease> held) {
+            for (Lease lease : List.copyOf(held.holders)) {
+                Registration note = lease.copies.get(held);
+                if (note != null) {
+                    drop(note);
                 }
             }
         }

@@ -3,9 +3,11 @@ package io.concordcache.raft.near;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.NearCachePool;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +26,8 @@ public final class BoundedStalenessCache implements ChangeListener {
     private static final int STRIPES = 1 << 10;
     private static final long NO_INDEX = -1;
 
-    /** An entry, and the generation of the feed that invalidates it. */
-    private record CachedEntry(Entry entry, long generation) {}
+    /** An entry, with the generation of the feed that invalidates it and the number of releases of its slot. */
+    private record CachedEntry(Entry entry, long generation, int releases) {}
 
     /**
      * All changes that were acknowledged before {@code since} have been received, as long as the generation is
@@ -43,12 +45,15 @@ public final class BoundedStalenessCache implements ChangeListener {
      *
      * @param atLeast the response is cached only if it reflects at least this log index
      */
-    public record Load(Bytes key, long generation, long changes, long atLeast) {}
+    public record Load(Bytes key, long generation, int releases, long changes, long atLeast) {}
 
     private final long maxStalenessNanos;
     private final NearCacheMap<Bytes, CachedEntry> copies;
     /** How many changes have been received for the keys of each stripe. */
     private final AtomicLongArray changes = new AtomicLongArray(STRIPES);
+
+    /** How often each hash slot has left the shard; null before the first move. */
+    private volatile @Nullable AtomicIntegerArray releases;
 
     /** Incremented when changes were missed or the cache is cleared, which invalidates all earlier entries. */
     private volatile long generation;
@@ -90,7 +95,9 @@ public final class BoundedStalenessCache implements ChangeListener {
             return null;
         }
         CachedEntry copy = copies.get(key);
-        return copy != null && copy.generation == known.generation ? copy.entry : null;
+        return copy != null && copy.generation == known.generation && copy.releases == releasesOf(key)
+                ? copy.entry
+                : null;
     }
 
     /** Starts a load. Call it before sending the read to a member. */
@@ -99,7 +106,12 @@ public final class BoundedStalenessCache implements ChangeListener {
         // those.
         long from = generation;
         long noticed = changes.get(stripe(key));
-        return new Load(key, from, noticed, begunIndex);
+        return new Load(key, from, releasesOf(key), noticed, begunIndex);
+    }
+
+    private int releasesOf(Bytes key) {
+        AtomicIntegerArray bySlot = releases;
+        return bySlot == null ? 0 : bySlot.get(SlotSet.slotOf(key));
     }
 
     /**
@@ -114,8 +126,9 @@ public final class BoundedStalenessCache implements ChangeListener {
         // Runs under the key's lock, as does an invalidation, which counts the change first.
         copies.compute(
                 load.key,
-                (key, present) ->
-                        changes.get(stripe(key)) == load.changes ? new CachedEntry(entry, load.generation) : present);
+                (key, present) -> changes.get(stripe(key)) == load.changes
+                        ? new CachedEntry(entry, load.generation, load.releases)
+                        : present);
     }
 
     private static int stripe(Bytes key) {
@@ -126,6 +139,10 @@ public final class BoundedStalenessCache implements ChangeListener {
     /** Returns the number of entries; at most the bound. */
     public long size() {
         return copies.size();
+    }
+
+    public void resize(long maxEntries) {
+        copies.resize(maxEntries);
     }
 
     /** Frees all entries, and caches none from now on. */
@@ -149,12 +166,25 @@ public final class BoundedStalenessCache implements ChangeListener {
     @Override
     public void changed(Change change) {
         switch (change.kind()) {
-            case CLEARED, DESTROYED, SLOTS_RELEASED, SLOTS_ACTIVATED, SLOTS_CLEARED -> clear();
+            case CLEARED, DESTROYED, SLOTS_CLEARED -> clear();
+            case SLOTS_RELEASED -> release(change.key().length() == 0 ? SlotSet.ALL : SlotSet.of(change.key()));
+            case SLOTS_ACTIVATED -> {} // misses are not cached
             case CREATED, UPDATED, REMOVED, EXPIRED, EVICTED, TOUCHED, ATTACHED, DETACHED -> {
                 changes.incrementAndGet(stripe(change.key()));
                 var unused = copies.remove(change.key());
             }
         }
+    }
+
+    private void release(SlotSet slots) {
+        AtomicIntegerArray known = releases;
+        AtomicIntegerArray bySlot = known == null ? new AtomicIntegerArray(SlotSet.SLOTS) : known;
+        for (int slot : slots.toArray()) {
+            bySlot.incrementAndGet(slot);
+        }
+        releases = bySlot;
+        // Only frees memory: it can miss a concurrent load.
+        copies.keySet().stream().filter(slots::containsKey).forEach(copies::remove);
     }
 
     /** Called after all changes up to this log index have been delivered. */

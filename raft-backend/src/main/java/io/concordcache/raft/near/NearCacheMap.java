@@ -183,6 +183,13 @@ public final class NearCacheMap<K, V> extends AbstractMap<K, V> implements Concu
         cache.invalidateAll();
     }
 
+    /** Changes the entry bound. */
+    public void resize(long maxEntries) {
+        synchronized (evictable) { // which changes the bound temporarily
+            policy.eviction().orElseThrow().setMaximum(maxEntries);
+        }
+    }
+
     /** Frees all entries, and keeps none from now on. */
     @Override
     public void close() {

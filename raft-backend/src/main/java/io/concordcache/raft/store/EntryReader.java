@@ -86,6 +86,9 @@ public interface EntryReader extends AutoCloseable {
         return 0;
     }
 
+    /** Changes the entry bound of a client's near cache for one shard, and keeps the entries that fit. Other readers ignore it. */
+    default void resize(long maxEntries) {}
+
     /** Releases the near cache. Later reads go to the store. */
     @Override
     default void close() {}

@@ -6,9 +6,12 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.NearCachePool;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BoundedStalenessCacheTest {
@@ -109,7 +112,8 @@ class BoundedStalenessCacheTest {
     void aChangeInvalidatesAnEntry() {
         feed(5);
         fence(0, 5);
-        for (Change.Kind kind : Change.Kind.values()) {
+        for (Change.Kind kind :
+                EnumSet.complementOf(EnumSet.of(Change.Kind.SLOTS_RELEASED, Change.Kind.SLOTS_ACTIVATED))) {
             load(3, 5);
             assertThat(get()).isEqualTo(entry(3));
             feed(5, new Change(kind, 1, KEY, null, null, 2));
@@ -204,5 +208,34 @@ class BoundedStalenessCacheTest {
             copies.loaded(copies.begin(key), entry(3), 5);
             assertThat(copies.size()).isLessThanOrEqualTo(10);
         }
+    }
+
+    @Test
+    void aMoveInvalidatesOnlyItsSlots() {
+        SlotSet own = SlotSet.ofKeys(List.of(KEY));
+        feed(5);
+        fence(0, 5);
+        load(3, 5);
+        feed(
+                6,
+                release(SlotSet.ALL.minus(own).toBytes()),
+                new Change(Change.Kind.SLOTS_ACTIVATED, 1, Bytes.EMPTY, null, null, 6));
+        assertThat(get()).isEqualTo(entry(3));
+
+        BoundedStalenessCache.Load overtaken = copies.begin(KEY);
+        feed(7, release(own.toBytes()));
+        copies.loaded(overtaken, entry(3), 6);
+        assertThat(get()).isNull();
+
+        load(4, 7);
+        assertThat(get()).isEqualTo(entry(4));
+        feed(8, release(Bytes.EMPTY));
+        assertThat(get())
+                .as("a member of release 0.3.0 does not name the slots")
+                .isNull();
+    }
+
+    private static Change release(Bytes slots) {
+        return new Change(Change.Kind.SLOTS_RELEASED, 1, slots, null, null, 6);
     }
 }

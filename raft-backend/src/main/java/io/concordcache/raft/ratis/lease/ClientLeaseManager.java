@@ -5,6 +5,8 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.lease.IndexBudget;
 import io.concordcache.raft.lease.Invalidation;
@@ -279,21 +281,37 @@ public final class ClientLeaseManager implements RatisStateMachine.LogObserver {
     public void appending(long index, LogEntry entry, CacheState state) {
         SubLeases granting = leases;
         if (granting != null) {
+            if (state.shards().hasPartitions()) {
+                entry.commands().forEach(command -> reportRelease(command, state, granting));
+            }
             sendInvalidations(granting.appending(
                     index, entry.leaderMillis(), withChunksResolved(entry.commands(), state), System.nanoTime()));
         }
     }
 
-    /** Treats the last chunk of a command as a clear of its cache, where that is known, so that it revokes no lease. */
+    private static void reportRelease(Command command, CacheState state, SubLeases granting) {
+        if (command instanceof Command.Sharding sharding && sharding.step() instanceof ShardCommand.Release release) {
+            Partition partition = state.shards().partition(release.partitionId());
+            Partition.Outgoing move = partition == null ? null : partition.outgoing();
+            if (move != null && move.move() == release.move()) {
+                granting.releasing(release.partitionId(), move);
+            }
+        }
+    }
+
+    /**
+     * Treats the last chunk of a command as a clear of its cache, where that is known, so that it revokes no lease. That of an import
+     * changes no read.
+     */
     private static List<Command> withChunksResolved(List<Command> commands, CacheState state) {
         List<Command> resolved = commands;
         for (int i = 0; i < commands.size(); i++) {
             Bytes first =
                     commands.get(i) instanceof Command.Part part && part.isLast() ? state.firstChunkOf(part) : null;
             Long cacheId = first == null ? null : CommandCodec.soleCache(first);
-            if (cacheId != null) {
+            if (cacheId != null || (first != null && CommandCodec.importTarget(first) != null)) {
                 resolved = new ArrayList<>(resolved);
-                resolved.set(i, new Command.Clear(cacheId));
+                resolved.set(i, cacheId == null ? new Command.Tick() : new Command.Clear(cacheId));
             }
         }
         return resolved;

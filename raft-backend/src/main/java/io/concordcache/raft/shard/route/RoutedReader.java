@@ -63,28 +63,35 @@ final class RoutedReader implements EntryReader {
         return reader;
     }
 
-    /** Divides the near cache's bound among the shards, and starts again when they have changed. */
+    /** Divides the near cache's bound among the shards, and again when they have changed. */
     private EntryReader open(ShardConnection shard) {
         List<ShardConnection> all = router.directory().connections();
+        NearBounds share = near == null
+                ? null
+                : new NearBounds(Math.max(1, near.maxEntries() / Math.max(1, all.size())), near.maxStaleness());
         if (!all.equals(dividedAmong)) {
-            closeReaders();
+            closeReadersExcept(all);
+            if (share != null) {
+                readers.values().forEach(reader -> reader.resize(share.maxEntries()));
+            }
             dividedAmong = all;
         }
         if (closed || !all.contains(shard)) {
             return shard.store().reader(router.partitionId(), null);
         }
-        NearBounds share =
-                near == null ? null : new NearBounds(Math.max(1, near.maxEntries() / all.size()), near.maxStaleness());
+
         return readers.computeIfAbsent(shard, first -> shard.store().reader(router.partitionId(), share));
     }
 
-    private void closeReaders() {
+    private void closeReadersExcept(List<ShardConnection> kept) {
         routes = null;
-        for (EntryReader each : readers.values()) {
-            earlierHits += each.copyHits();
-            each.close();
-        }
-        readers.clear();
+        readers.forEach((shard, reader) -> {
+            if (!kept.contains(shard)) {
+                earlierHits += reader.copyHits();
+                reader.close();
+            }
+        });
+        readers.keySet().retainAll(kept);
     }
 
     @Override
@@ -158,6 +165,6 @@ final class RoutedReader implements EntryReader {
     @Override
     public synchronized void close() {
         closed = true;
-        closeReaders();
+        closeReadersExcept(List.of());
     }
 }
