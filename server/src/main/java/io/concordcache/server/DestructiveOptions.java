@@ -35,4 +35,8 @@ final class DestructiveOptions {
         }
         return preview == null ? generalEffect : preview;
     }
+
+    boolean isDryRun() {
+        return dryRun;
+    }
 }

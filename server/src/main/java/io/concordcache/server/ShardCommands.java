@@ -82,15 +82,12 @@ final class ShardCommands {
     /** A change that can lose data. A server of the home shard checks it, and says what would be lost. */
     abstract static class CheckedCommand extends ChangeCommand {
         @Mixin
-        private DestructiveOptions options;
-
-        @picocli.CommandLine.Spec
-        private picocli.CommandLine.Model.CommandSpec spec;
+        protected DestructiveOptions options;
 
         /** Returns false after a dry run. */
         final boolean apply(ShardAdmin admin, ShardChange change) {
             boolean isLossless = change.kind() == ShardChange.Kind.REMOVE;
-            if ((!isLossless || spec.commandLine().getParseResult().hasMatchedOption("--dry-run"))
+            if ((!isLossless || options.isDryRun())
                     && !options.approve(target, () -> describe(admin.changeShards(change.asDryRun())))) {
                 return false;
             }
@@ -216,7 +213,7 @@ final class ShardCommands {
             description = "Waits until any addition, removal or repair is complete and each shard owns its share.",
             footerHeading = "%nExamples:%n",
             footer = {"  concord shards rebalance", "  concord shards rebalance --allow-clock-skew"})
-    static final class ShardsRebalance extends ChangeCommand {
+    static final class ShardsRebalance extends CheckedCommand {
         @Option(
                 names = "--allow-clock-skew",
                 negatable = true,
@@ -229,8 +226,11 @@ final class ShardCommands {
 
         @Override
         int run(RoutingStore store, ShardAdmin admin) {
-            if (evict) {
-                admin.allowEviction();
+            if (!evict && options.isDryRun()) {
+                throw new IllegalArgumentException("--dry-run needs --evict; without it, no entry is evicted");
+            }
+            if (evict && !apply(admin, ShardChange.of(ShardChange.Kind.EVICT, ""))) {
+                return 0;
             }
             if (allowClockSkew != null) {
                 admin.allowClockSkew(allowClockSkew);

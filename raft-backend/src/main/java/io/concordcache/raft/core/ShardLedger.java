@@ -183,9 +183,10 @@ public final class ShardLedger {
             return FAILED;
         }
         recovery.topologyChanged(now.topology(), next);
+        long group = registry().group(Topology.HOME).id(); // gives the same id again after a rollback
         identity = now.shardId() == Topology.HOME
                 ? new ShardIdentity(now.homeId(), Topology.HOME, now.epoch(), next, "")
-                : new ShardIdentity(stamp, Topology.HOME, 0, next, "");
+                : new ShardIdentity(group == 0 ? stamp : group, Topology.HOME, 0, next, "");
         return HELD;
     }
 

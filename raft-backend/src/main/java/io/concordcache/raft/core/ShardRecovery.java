@@ -75,11 +75,11 @@ final class ShardRecovery {
             return FAILED;
         }
         ShardIdentity now = identity();
-        if (now.shardId() == Topology.HOME) {
+        if (!now.isDataShard()) {
             Topology known = now.topology();
             long version = Math.max(known.version() + 1, Stamp.millis(stamp) / 1_000);
             Topology next = new Topology(version, known.shards(), known.repair(), known.allowClockSkew());
-            state.shards().restore(new ShardIdentity(now.homeId(), Topology.HOME, now.epoch(), next, ""));
+            state.shards().restore(new ShardIdentity(now.homeId(), now.shardId(), now.epoch(), next, ""));
         }
         set(current.withSuspension(0));
         return HELD;

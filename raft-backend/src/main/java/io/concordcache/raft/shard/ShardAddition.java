@@ -15,16 +15,13 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Checks and records {@code concord shards add}: a new shard, or the addresses of one that has this cluster's data. Blocks. */
 final class ShardAddition {
     private static final List<String> DURABILITIES = List.of("memory", "disk", "fsync");
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final TopologyEditor editor;
     private final String name;
@@ -38,8 +35,10 @@ final class ShardAddition {
 
     /** Returns warnings for the operator. */
     List<String> run() {
-        editor.change(now -> now.version() == 0 ? now.next(now.shards()) : now); // gives the home shard its id
-        Topology topology = awaitConfirmation().identity().topology();
+        if (editor.home().identity().shardId() == ShardIdentity.UNCLAIMED) {
+            editor.change(now -> now.next(now.shards())); // gives the home shard its id
+        }
+        Topology topology = editor.store().awaitConfirmation().identity().topology();
         Topology.Shard known = topology.shard(name);
         if (known != null && (known.id() == Topology.HOME || !Collections.disjoint(known.servers(), servers))) {
             editor.change(this::add);
@@ -53,6 +52,15 @@ final class ShardAddition {
         if (known != null
                 && candidate.identity().homeId() == home.identity().homeId()
                 && candidate.identity().shardId() == known.id()) {
+            ShardState current =
+                    editor.view(editor.store().operationTimeout()).states().get(known.id());
+            if (current != null
+                    && current.registry().isEnrolled()
+                    && Collections.disjoint(
+                            current.group().voters(), candidate.group().voters())) {
+                throw notAdded("it still runs at " + known.servers() + ", so the servers " + servers
+                        + " have a copy of its data directories; stop one of the two");
+            }
             relocate(known.id());
             return List.of();
         }
@@ -70,17 +78,6 @@ final class ShardAddition {
         }
         editor.change(this::add);
         return durabilityWarning(candidate.group(), home.group());
-    }
-
-    /** Waits an operation timeout at most. */
-    private ShardState awaitConfirmation() {
-        long deadline = System.nanoTime() + editor.store().operationTimeout().toNanos();
-        ShardState home = editor.home();
-        while (home.isSuspended() && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            home = editor.home();
-        }
-        return home;
     }
 
     private Topology add(Topology now) {

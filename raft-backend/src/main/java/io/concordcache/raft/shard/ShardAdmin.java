@@ -65,8 +65,7 @@ public final class ShardAdmin implements ShardChange.Handler {
 
     /** Lets moves evict entries to make room, until the shards are balanced. */
     public void allowEviction() {
-        requireEvictionSupport(view(store.operationTimeout()));
-        editor.execute(new RecoveryStep.AllowEviction(true));
+        changeShards(ShardChange.of(ShardChange.Kind.EVICT, ""));
     }
 
     private static void requireEvictionSupport(ClusterView view) {
@@ -96,6 +95,7 @@ public final class ShardAdmin implements ShardChange.Handler {
             case REMOVE, REMOVE_EVICTING -> checkedRemove(change);
             case REMOVE_LOST -> checkedAbandon(change);
             case REPAIR -> checkedRepair(change);
+            case EVICT -> checkedEviction(change);
         };
     }
 
@@ -108,7 +108,7 @@ public final class ShardAdmin implements ShardChange.Handler {
         boolean mayEvict = change.kind() == ShardChange.Kind.REMOVE_EVICTING;
         if (mayEvict) {
             requireEvictionSupport(view);
-            shortfalls.forEach(shortfall -> effects.add("evict entries of any cache, because " + shortfall));
+            shortfalls.forEach(shortfall -> effects.add(ChangeEffects.ofEviction(shortfall)));
         } else if (!shortfalls.isEmpty() && !after.equals(view.topology())) {
             throw refused(
                     "the shard '" + change.name() + "' was not removed: " + String.join("; ", shortfalls)
@@ -121,6 +121,18 @@ public final class ShardAdmin implements ShardChange.Handler {
             }
         }
         return effects;
+    }
+
+    private List<String> checkedEviction(ShardChange change) {
+        ClusterView view = view(store.operationTimeout());
+        requireEvictionSupport(view);
+        List<String> shortfalls = RemovalCapacity.shortfalls(store, view, view.topology());
+        if (!change.isDryRun()) {
+            editor.execute(new RecoveryStep.AllowEviction(true));
+        }
+        return shortfalls.isEmpty() && !view.isBalanced()
+                ? List.of("evict entries of any cache from a shard that becomes full")
+                : shortfalls.stream().map(ChangeEffects::ofEviction).toList();
     }
 
     private List<String> checkedAbandon(ShardChange change) {

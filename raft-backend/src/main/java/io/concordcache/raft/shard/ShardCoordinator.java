@@ -159,6 +159,8 @@ public final class ShardCoordinator implements AutoCloseable {
                 execute(new RecoveryStep.Confirm(
                         identity.epoch(), local.details().suspension()));
             }
+        } else if (local.registry().mayEvict()) {
+            execute(new RecoveryStep.AllowEviction(false));
         } else if (local.level() >= FeatureLevel.SHARD_RECOVERY
                 && (!local.partitions().isEmpty() || local.registry().isEnrolled())
                 && !local.registry().equals(wanted)) {

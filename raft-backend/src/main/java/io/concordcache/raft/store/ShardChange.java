@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * An operator's change of the shards, which a server of the home shard checks.
  *
- * @param name of the shard; empty for a repair
+ * @param name of the shard; empty for a change of all shards
  * @param servers of a shard to add
  * @param isDryRun whether to only check and describe the change
  */
@@ -22,7 +22,9 @@ public record ShardChange(Kind kind, String name, List<String> servers, boolean 
         REMOVE_EVICTING,
         /** A removal without the shard's data. */
         REMOVE_LOST,
-        REPAIR
+        REPAIR,
+        /** Lets the pending moves evict entries to make room. */
+        EVICT
     }
 
     /** Checks changes, and records them in the home shard's log. */

@@ -71,6 +71,7 @@ public final class AuditFormatter {
                         case REMOVE_EVICTING -> "remove shard " + change.name() + ", evicting to make room";
                         case REMOVE_LOST -> "remove shard " + change.name() + " without its data";
                         case REPAIR -> "repair the shards";
+                        case EVICT -> "let moves evict entries";
                     };
         }
         return null;

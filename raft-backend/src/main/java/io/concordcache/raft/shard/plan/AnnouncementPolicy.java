@@ -63,7 +63,7 @@ public final class AnnouncementPolicy {
                     null, true, "this shard was removed from its cluster, and serves no slots; stop its servers");
         }
         Topology.Shard known = topology.shard(id);
-        if (known == null) {
+        if (known == null || TopologyRestorer.isSuperseded(home, own)) {
             return send(TopologyRestorer.restore(home, own));
         }
         ShardGroup registered = home.registry().group(id);

@@ -18,6 +18,10 @@ public final class ChangeEffects {
                 : "move " + entries(state) + " entries from the shard '" + shard.name() + "' to the other shards";
     }
 
+    public static String ofEviction(String shortfall) {
+        return "evict entries of any cache, because " + shortfall;
+    }
+
     public static long entries(ShardState state) {
         return state.partitions().stream()
                 .mapToLong(ShardState.PartitionState::entries)

@@ -94,8 +94,16 @@ public final class RebalanceRound {
             Command fence =
                     new Command.Sharding(new ShardCommand.Fence(home.identity().homeId(), shard.id(), epoch));
             try {
+                if (home.isSuspended()) {
+                    requireFollower(
+                            home,
+                            shard,
+                            SlotMover.at(shard, () -> port.state(shard))); // a fence would disturb its coordinator
+                }
                 if (SlotMover.at(shard, () -> port.execute(shard, fence)).held()) {
-                    states.put(shard.id(), stateIn(epoch, shard));
+                    ShardState state = stateIn(epoch, shard);
+                    requireFollower(home, shard, state);
+                    states.put(shard.id(), state);
                 } else {
                     problems.add(handleRefusal(shard));
                 }
@@ -111,10 +119,25 @@ public final class RebalanceRound {
         return view;
     }
 
+    /** Suspends a home shard that has been replaced. */
+    private void requireFollower(ShardState home, Topology.Shard shard, ShardState added) {
+        if (TopologyRestorer.isSuperseded(home, added)) {
+            if (!home.isSuspended()) {
+                new SlotMover(port, 0).require(HOME, new RecoveryStep.Suspend());
+            }
+            throw new SlotMover.StepFailedException(
+                    "shard '" + shard.name() + "' has joined the home shard at "
+                            + added.registry().group(Topology.HOME).voters()
+                            + "; to get it back, stop that one, and name this one in --home",
+                    null);
+        }
+    }
+
     /** Returns why a shard has refused the fence. Its epoch can be ahead of a home shard that was rolled back. */
     private String handleRefusal(Topology.Shard shard) {
         ShardState added = SlotMover.at(shard, () -> port.state(shard));
         ShardState home = SlotMover.at(HOME, () -> port.state(HOME));
+        requireFollower(home, shard, added);
         ShardIdentity identity = added.identity();
         String why = "its servers belong to another cluster, or hold caches of their own";
         if (identity.homeId() == home.identity().homeId()) {

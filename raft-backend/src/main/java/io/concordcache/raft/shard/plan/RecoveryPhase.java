@@ -34,15 +34,12 @@ final class RecoveryPhase {
      * @param mayConfirm whether shards that the home shard has forgotten have had time to announce themselves
      */
     boolean run(boolean mayConfirm) {
-        if (restoreTopology() || reconcileCaches()) {
-            return true;
-        }
         boolean changed = false;
         for (ShardState.PartitionState cache : view.caches()) {
             changed |= new OwnershipResolver(view, mover, epoch)
                     .resolve(cache.info().id());
         }
-        if (changed || confirm(mayConfirm)) {
+        if (changed || restoreTopology() || reconcileCaches() || confirm(mayConfirm)) {
             return true;
         }
         view.toEnroll()

@@ -27,6 +27,16 @@ final class TopologyRestorer {
                                 && !home.registry().removed().contains(shard.id()));
     }
 
+    /** Returns whether the added shard has joined another group since, which replaced this home shard. Only the added shard can undo that. */
+    static boolean isSuperseded(ShardState home, ShardState added) {
+        ShardGroup followed = added.registry().group(Topology.HOME);
+        return added.identity().homeId() == home.identity().homeId()
+                && followed.isOtherThan(home.group())
+                && followed.isOtherThan(home.registry().group(Topology.HOME))
+                && added.identity().topology().version()
+                        > home.identity().topology().version();
+    }
+
     /** Returns the step that gives the home shard all shards that either knows, except the removed ones. */
     static RecoveryStep.RestoreTopology restore(ShardState home, ShardState added) {
         Topology own = home.identity().topology();

@@ -208,7 +208,7 @@ public final class RoutingStore implements CacheStore, ShardHealth.Source {
 
     private void requireShardSupport(String cache) {
         try {
-            var unused = home.shardState();
+            var unused = awaitConfirmation(); // a cache of this name may be about to be restored
         } catch (RequestRejectedException e) {
             throw e.reason() != Reason.NOT_UNDERSTOOD
                     ? e
@@ -217,6 +217,19 @@ public final class RoutingStore implements CacheStore, ShardHealth.Source {
                             "the cache '" + cache + "' was not created: partitioned caches need servers of release"
                                     + " 0.3.0 or newer; upgrade them, and run: concord upgrade finalize");
         }
+    }
+
+    /** Returns the home shard's state once it is not suspended, or after an operation timeout. */
+    public ShardState awaitConfirmation() {
+        long deadline = System.nanoTime() + operationTimeout().toNanos();
+        ShardState state = home.shardState();
+        while (state.isSuspended()
+                && System.nanoTime() - deadline < 0
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(10 * POLL_NANOS);
+            state = home.shardState();
+        }
+        return state;
     }
 
     private void awaitSpread(long partitionId) {

@@ -7,6 +7,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.ShardRegistry;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Topology;
 import java.util.List;
@@ -160,5 +161,43 @@ class RecoveryPhaseTest {
         change(TopologyChanges::repair);
         runUntilIdle();
         assertThat(added.partition(cache.partitionId)).isNull();
+    }
+
+    @Test
+    void aReplacedHomeShardServesAgainOnlyIfAnAddedShardReturnsToIt() {
+        SimulatedShard.Directories original = home.copyDirectories();
+        cluster.advanceClocks(10_000);
+        home.startEmpty();
+        announce();
+        runUntilIdle();
+
+        restart(home, original);
+        assertThat(runUntilIdle()).contains("has joined the home shard at");
+        assertThat(home.describe().isSuspended()).isTrue();
+
+        announce();
+        assertThat(runUntilIdle()).isEmpty();
+        cache.checkAllServed();
+    }
+
+    @Test
+    void aForgottenShardRejoinsAHomeShardThatHasGotAnotherMeanwhile() {
+        home.startEmpty();
+        added.startEmpty();
+        ShardRegistry alone = ShardRegistry.NONE.withGroups(
+                Map.of(Topology.HOME, home.describe().group()));
+        cluster.apply(home, new RecoveryStep.Enroll(0, Topology.INITIAL, alone));
+        SimulatedShard.Directories unsharded = home.copyDirectories();
+        change(now -> TopologyChanges.add(now, added.name, List.of(added.address)));
+        runUntilIdle();
+
+        restart(home, unsharded);
+        cluster.apply(
+                home, new RecoveryStep.Confirm(0, home.describe().details().suspension()));
+        change(now -> TopologyChanges.add(now, "other", List.of(cluster.shards.get(2).address)));
+        announce();
+
+        assertThat(runUntilIdle()).isEmpty();
+        assertThat(cluster.topology().shards()).hasSize(3);
     }
 }
