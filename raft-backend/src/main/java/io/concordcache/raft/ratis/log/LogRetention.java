@@ -56,7 +56,7 @@ public final class LogRetention {
     /** Returns the index up to which to purge a log that has a snapshot at this one. Queries the file system. */
     long purgeableIndex(long snapshotIndex) {
         long purgeable = snapshotIndex;
-        for (Hold hold : holds) {
+        for (Hold hold : Set.copyOf(holds)) {
             long index = hold.index();
             long bytes = files.bytesBetween(index, snapshotIndex);
             if (bytes == 0 || bytes <= limit(hold.snapshotBytes(), bytes)) {
