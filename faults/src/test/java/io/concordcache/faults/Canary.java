@@ -70,12 +70,18 @@ public enum Canary {
     /** A shard accepts writes to slots whose entries are being copied to another shard. */
     IGNORED_FREEZE(
             Map.of("io/concordcache/raft/core/Partition", List.of("acceptsWrite/isFrozenAt")),
-            CanaryScenario.slotMove());
+            CanaryScenario.slotMove()),
+    /** A restarted shard serves reads before the other shards have confirmed its slots. */
+    UNCONFIRMED_SHARD(
+            Map.of(
+                    "io/concordcache/raft/member/read/ReadConsistency",
+                    List.of("isSuspended/mayBeRolledBack", "isSuspended/isSuspended")),
+            new RollbackTrial());
 
     private final Map<String, List<String>> guards;
-    private final CanaryScenario scenario;
+    private final CanaryTrial scenario;
 
-    Canary(Map<String, List<String>> guards, CanaryScenario scenario) {
+    Canary(Map<String, List<String>> guards, CanaryTrial scenario) {
         this.guards = guards;
         this.scenario = scenario;
     }
@@ -91,7 +97,7 @@ public enum Canary {
     }
 
     /** Returns the scenario that exposes this bug. */
-    CanaryScenario scenario() {
+    CanaryTrial scenario() {
         return scenario;
     }
 

@@ -1,6 +1,7 @@
 package io.concordcache.faults;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Random;
 
 /**
@@ -8,7 +9,8 @@ import java.util.Random;
  *
  * @param writesPerSecond the target rate of all processes together
  */
-record CanaryScenario(Cluster cluster, ReadLeaseOption lease, int writesPerSecond, Trigger trigger) {
+record CanaryScenario(Cluster cluster, ReadLeaseOption lease, int writesPerSecond, Trigger trigger)
+        implements CanaryTrial {
     private static final int WRITES = 100;
     /** Clients stop caching a key that is written about as often as it is read. */
     private static final int RARE_WRITES = 24;
@@ -48,6 +50,11 @@ record CanaryScenario(Cluster cluster, ReadLeaseOption lease, int writesPerSecon
     /** Causes the event, and returns when it is over. */
     interface Trigger {
         void fire(NodeProcesses nodes, FaultInjector injector, Random random) throws IOException;
+    }
+
+    @Override
+    public CanaryRun.Result run(Canary canary, long seed, long seconds, Path output) throws IOException {
+        return new CanaryRun(this, canary, seed, output).run(seconds, System.out);
     }
 
     static CanaryScenario memberFault(Fault.Kind kind, ReadLeaseOption lease) {

@@ -291,9 +291,8 @@ final class Main {
         for (Canary canary : canaries) {
             String name = ReportText.lower(canary);
             System.out.println("faults/run --canary " + name + (isControl ? " --control" : "") + " --seed " + ofSeed);
-            CanaryRun run =
-                    new CanaryRun(canary.scenario(), isControl ? Canary.NONE : canary, ofSeed, output().resolve(name));
-            CanaryRun.Result result = run.run(limit, System.out);
+            CanaryRun.Result result =
+                    canary.scenario().run(isControl ? Canary.NONE : canary, ofSeed, limit, output().resolve(name));
             passed &= result.outcome() == expected;
             table.append(row.formatted(
                     name,

@@ -266,8 +266,12 @@ final class ClusterRun {
                 .toList();
     }
 
+    static String withTime(String text) {
+        return String.format(Locale.ROOT, "%1$tT.%1$tL %2$s", LocalTime.now(ZoneId.systemDefault()), text);
+    }
+
     private void note(String text) {
-        String line = String.format(Locale.ROOT, "%1$tT.%1$tL %2$s", LocalTime.now(ZoneId.systemDefault()), text);
+        String line = withTime(text);
         transcript.add(line);
         progress.accept(line);
     }

@@ -8,14 +8,19 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The command {@code faults/run --operator}: one cluster after the other, with consecutive seeds. */
 public final class OperatorCommand {
     private static final int ACTIONS_PER_CLUSTER = 25;
+    private static final int ACTIONS_PER_SHARDED_CLUSTER = 50;
 
     private long seed = System.nanoTime() & 0xffffff;
     private long actions = 100;
     private boolean keepsGoing;
+    private boolean hasShards;
+    private List<ShardProcedure> kinds = List.of();
     private Path output = Path.of(System.getProperty("faults.output", "target/faults"), "operator");
 
     private OperatorCommand() {}
@@ -42,6 +47,11 @@ public final class OperatorCommand {
             String option = words.next();
             switch (option) {
                 case "--operator" -> {}
+                case "--shards" -> command.hasShards = true;
+                case "--kinds" ->
+                    command.kinds = Stream.of(value(option, words).split(",", -1))
+                            .map(ShardProcedure::parse)
+                            .toList();
                 case "--seed" -> command.seed = number(option, words);
                 case "--actions" -> command.actions = number(option, words);
                 case "--keep-going" -> command.keepsGoing = true;
@@ -51,6 +61,9 @@ public final class OperatorCommand {
         }
         if (command.actions == 0) {
             throw new IllegalArgumentException("--actions must be positive");
+        }
+        if (!command.hasShards && !command.kinds.isEmpty()) {
+            throw new IllegalArgumentException("with --operator, --kinds needs --shards");
         }
         return command;
     }
@@ -81,8 +94,9 @@ public final class OperatorCommand {
         long remedies = 0;
         long operations = 0;
         long next = seed;
+        int perCluster = hasShards ? ACTIONS_PER_SHARDED_CLUSTER : ACTIONS_PER_CLUSTER;
         for (; done < actions && (keepsGoing || failed.isEmpty()); next++) {
-            ClusterRun.Result result = runCluster(next, (int) Math.min(ACTIONS_PER_CLUSTER, actions - done), launcher);
+            ClusterRun.Result result = runCluster(next, (int) Math.min(perCluster, actions - done), launcher);
             done += result.actions();
             remedies += result.remedies();
             operations += result.operations();
@@ -108,16 +122,28 @@ public final class OperatorCommand {
             throws IOException, InterruptedException {
         Path directory = output.resolve("seed-" + clusterSeed);
         Disks.delete(directory);
-        System.out.println("seed " + clusterSeed + ": " + Topology.ofSeed(clusterSeed));
-        ClusterRun.Result result = ClusterRun.run(clusterSeed, wanted, launcher, directory, System.out::println);
+        System.out.println("seed " + clusterSeed + ": " + (hasShards ? "shards" : Topology.ofSeed(clusterSeed)));
+        ClusterRun.Result result = hasShards
+                ? new ShardRun(
+                                clusterSeed,
+                                kinds.isEmpty() ? List.of(ShardProcedure.values()) : kinds,
+                                System.out::println)
+                        .run(wanted, launcher, directory)
+                : ClusterRun.run(clusterSeed, wanted, launcher, directory, System.out::println);
         if (result.violations().isEmpty()) {
             Disks.delete(directory.resolve("data"));
         } else {
             result.violations().forEach(each -> System.out.println("VIOLATION, " + each));
             System.out.println("seed " + clusterSeed + " failed after the actions above; logs and data are in "
-                    + directory + "; repeat with faults/run --operator --seed " + clusterSeed + " --actions "
+                    + directory + "; repeat with faults/run --operator" + shardOptions() + " --seed " + clusterSeed
+                    + " --actions "
                     + Math.min(wanted, result.actions()));
         }
         return result;
+    }
+
+    private String shardOptions() {
+        String names = kinds.stream().map(ShardProcedure::toString).collect(Collectors.joining(","));
+        return (hasShards ? " --shards" : "") + (names.isEmpty() ? "" : " --kinds " + names);
     }
 }

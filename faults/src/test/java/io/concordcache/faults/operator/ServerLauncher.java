@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Starts {@code bin/concord} with JVM options that keep starts short and idle servers cheap. */
 final class ServerLauncher {
-    private static final String TUNING =
+    static final String TUNING =
             "-Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:-UsePerfData";
 
     private final Path home;

@@ -5,6 +5,7 @@ import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -48,14 +49,7 @@ final class ServerProcesses implements AutoCloseable {
 
     ServerHandle start(MemberStep step) throws IOException {
         Member member = step.member();
-        List<String> arguments = new ArrayList<>(List.of(
-                "server",
-                "--members=" + step.seeds().stream().map(Member::toString).collect(Collectors.joining(",")),
-                "--member=" + (step.seeds().contains(member) ? member.name() : member),
-                "--admin=" + AdminClient.addressOf(member),
-                "--members-away=" + ActionPlanner.AWAY_MILLIS + "ms",
-                "--operation-timeout=3s",
-                "--snapshot-entries=200"));
+        List<String> arguments = new ArrayList<>(List.of("--members-away=" + ActionPlanner.AWAY_MILLIS + "ms"));
         if (topology.isElastic()) {
             arguments.add("--members-voters=" + Topology.VOTERS);
         }
@@ -65,6 +59,19 @@ final class ServerProcesses implements AutoCloseable {
         if (step.verb() == MemberStep.Verb.JOIN) {
             arguments.add("--join");
         }
+        return start(member, step.seeds(), arguments);
+    }
+
+    /** Starts a server with these options instead of the topology's. */
+    ServerHandle start(Member member, List<Member> seeds, List<String> options) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(
+                "server",
+                "--members=" + seeds.stream().map(Member::toString).collect(Collectors.joining(",")),
+                "--member=" + (seeds.contains(member) ? member.name() : member),
+                "--admin=" + AdminClient.addressOf(member),
+                "--operation-timeout=3s",
+                "--snapshot-entries=200"));
+        arguments.addAll(options);
         Path log = log(member.name(), arguments);
         long offset = Files.size(log);
         ServerHandle server = new ServerHandle(member, launcher.start(arguments, log), log, offset);
@@ -112,6 +119,16 @@ final class ServerProcesses implements AutoCloseable {
     void members(List<ServerHandle> targets, String... words) throws IOException, InterruptedException {
         List<String> arguments = new ArrayList<>(List.of("members"));
         arguments.addAll(List.of(words));
+        command(targets, arguments, 0);
+    }
+
+    /**
+     * Runs a command against these members, and returns its output.
+     *
+     * @throws Violation.Found if it does not exit with this code
+     */
+    String command(List<ServerHandle> targets, List<String> words, int code) throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(words);
         arguments.add("--timeout=30s");
         arguments.add("--servers="
                 + targets.stream().map(each -> each.member().address()).collect(Collectors.joining(",")));
@@ -119,12 +136,17 @@ final class ServerProcesses implements AutoCloseable {
         int offset = (int) Files.size(log);
         Process process = launcher.start(arguments, log);
         try {
-            if (!process.waitFor(EXIT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
+            boolean hasExited = process.waitFor(EXIT_SECONDS, TimeUnit.SECONDS);
+            String text = Files.readString(log, StandardCharsets.ISO_8859_1)
+                    .substring(offset)
+                    .strip();
+            if (!hasExited || process.exitValue() != code) {
                 throw new Violation.Found(
                         Invariant.PROGRESS,
-                        "concord " + String.join(" ", arguments) + " failed: "
-                                + Files.readString(log).substring(offset).strip());
+                        "concord " + String.join(" ", arguments) + (code == 0 ? " failed: " : " was not refused: ")
+                                + text);
             }
+            return text;
         } finally {
             process.destroyForcibly();
         }

@@ -4,6 +4,7 @@ package io.concordcache.faults.operator;
 record Violation(Invariant invariant, String evidence) {
     enum Invariant {
         ONE_CLUSTER("second cluster"),
+        ONE_OWNER("second owner"),
         LINEARIZABLE("stale read or lost write"),
         DATA_KEPT("data deleted"),
         READINESS("falsely ready"),

@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.ClassWriter;
@@ -45,7 +47,21 @@ public final class Skew implements ClassFileTransformer {
      * is the clock offset in milliseconds.
      */
     public static Path agent(Class<?> of, Path directory) throws IOException {
+        return agent(of, directory, new Manifest());
+    }
+
+    /** The same for a JVM without the test classes on its class path, such as that of {@code bin/concord}. */
+    public static Path standaloneAgent(Class<?> of, Path directory) throws IOException {
+        String classPath = Stream.of(of, Skew.class, ClassReader.class)
+                .map(type ->
+                        type.getProtectionDomain().getCodeSource().getLocation().toString())
+                .collect(Collectors.joining(" "));
         Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, classPath);
+        return agent(of, directory, manifest);
+    }
+
+    private static Path agent(Class<?> of, Path directory, Manifest manifest) throws IOException {
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         manifest.getMainAttributes().put(new Attributes.Name("Premain-Class"), of.getName());
         Path jar = directory.resolve(of.getSimpleName() + ".jar");
