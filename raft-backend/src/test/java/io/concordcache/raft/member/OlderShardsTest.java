@@ -7,13 +7,17 @@ import io.concordcache.raft.cluster.Archives;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.CacheState;
+import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.ShardIdentity;
+import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.shard.ShardedCluster;
 import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Commit e16e0ba6 wrote {@code older/shards-e16e0ba6.zip}: a {@link ShardedCluster} stored 10 entries in a
  * partitioned cache, added the shard b, and stored 10 more. The home shard took its snapshot before the slots moved,
  * and b afterwards. The directories were copied while the cluster was idle but running. Never regenerate it.
+ *
+ * <p>The same holds for {@code older/shard-move-e16e0ba6.zip}, a cache of 40 entries during its first move to b. In
+ * {@code staged} the slots are frozen and copied, and there are only logs. In {@code released} the home shard has
+ * released them, b has not activated them, and both have taken a snapshot.
  */
 class OlderShardsTest {
     private static final int ENTRIES = 20;
@@ -67,6 +75,29 @@ class OlderShardsTest {
                     .map(shard -> shard.get(partition, key).value())
                     .containsExactly(TextCache.bytes("v" + i));
         }
+    }
+
+    @Test
+    void aReleasedMoveKeepsItsEntriesAndCanBeActivated() throws IOException {
+        Archives.unpack(getClass(), "/older/shard-move-e16e0ba6.zip", temporary);
+        CacheState home = new MemberDirectoryReader(temporary.resolve("released"), "home1")
+                .readSnapshot()
+                .state();
+        CacheState added = new MemberDirectoryReader(temporary.resolve("released"), "b1")
+                .readSnapshot()
+                .state();
+        long partition = Partition.idOf(home.cache("orders").id());
+        Partition.Outgoing move = home.shards().partition(partition).outgoing();
+
+        new Command.Sharding(new ShardCommand.Activate(move.move(), partition, move.move(), move.released()))
+                .applyTo(added, move.released() + 1, new ArrayList<>());
+
+        assertThat(added.shards().partition(partition).owned())
+                .isEqualTo(SlotSet.ALL.minus(home.shards().partition(partition).owned()));
+        assertThat(List.of(home, added))
+                .flatMap(shard -> shard.keys(partition))
+                .doesNotHaveDuplicates()
+                .hasSize(40);
     }
 
     @Test

@@ -31,6 +31,7 @@ final class ServerProcess {
     private String address = FreePorts.address();
     private List<String> options = List.of();
     private @Nullable Process process;
+    private String jvmOptions = "";
     private int starts;
 
     /** @param home for its data directory and its logs */
@@ -87,9 +88,18 @@ final class ServerProcess {
     }
 
     void moveToNewAddress() {
+        moveTo(FreePorts.address());
+    }
+
+    void moveTo(String next) {
         String old = address;
-        address = FreePorts.address();
+        address = next;
         options = options.stream().map(option -> option.replace(old, address)).toList();
+    }
+
+    /** Sets further JVM options for the following starts. */
+    void setJvmOptions(String more) {
+        jvmOptions = more;
     }
 
     /** Does not wait. */
@@ -100,9 +110,9 @@ final class ServerProcess {
         starts++;
         try {
             Files.createDirectories(home);
-            process = Launcher.builder(arguments)
-                    .redirectOutput(logFile(starts).toFile())
-                    .start();
+            ProcessBuilder builder = Launcher.builder(arguments);
+            builder.environment().merge("CONCORD_JAVA_OPTS", " " + jvmOptions, String::concat);
+            process = builder.redirectOutput(logFile(starts).toFile()).start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -150,6 +150,7 @@ class ShardOperationsIT extends ClusterFixture {
         assertThat(fail(home, "export orders " + export + " --timeout 1s")).contains("shard 's2'");
         assertThat(export).doesNotExist();
         second.start().awaitReady();
+        succeed(home, "shards rebalance"); // waits until the restarted shard is confirmed
         assertThat(succeed(home, "backup " + backup)).contains("orders " + ENTRIES);
 
         second.kill();
@@ -158,7 +159,7 @@ class ShardOperationsIT extends ClusterFixture {
         await().until(() -> succeed(home, "shards list").contains("concord shards repair"));
         assertThat(succeed(home, "status")).contains("the shard 's2' lost data");
         assertThat(fail(home, "shards repair")).contains("--yes");
-        succeed(home, "shards repair --yes");
+        assertThat(succeed(home, "shards repair --yes")).contains("lose the entries of");
         assertThat(count(home)).isBetween(1, ENTRIES - 1);
         succeed(home, "restore " + backup + " --replace");
         assertThat(count(home)).isEqualTo(ENTRIES);
