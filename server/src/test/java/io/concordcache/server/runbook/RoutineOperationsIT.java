@@ -202,7 +202,7 @@ class RoutineOperationsIT {
         assertThat(c.concord("status").failed())
                 .contains(quoted("no leader is known"), "concord members recover")
                 .containsPattern(a.address() + " +unreachable");
-        assertThat(c.log()).contains("concord members recover");
+        await().untilAsserted(() -> assertThat(c.log()).contains("concord members recover"));
 
         // A server that is still waiting for a quorum ends promptly, and answers like one that had a quorum before.
         c.kill();
