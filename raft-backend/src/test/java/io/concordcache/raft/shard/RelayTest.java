@@ -118,6 +118,7 @@ class RelayTest {
 
     @Test
     @Tag("slow")
+    @Tag("long")
     void aShardThatIsDownFailsFastAndReturns() {
         assertThat(cache.get(ofB)).isNotNull();
         LocalCluster b = cluster.group("b");

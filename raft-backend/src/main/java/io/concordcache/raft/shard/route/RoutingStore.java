@@ -92,6 +92,7 @@ public final class RoutingStore implements CacheStore, ShardHealth.Source {
                     .filter(cache -> cache.router.isDestroyed())
                     .sorted(Comparator.comparingLong(cache -> -cache.router.cacheId()))
                     .skip(VANISHED_CACHES)
+                    .toList()
                     .forEach(caches::remove);
         });
     }
