@@ -84,8 +84,8 @@ final class PartitionData {
     }
 
     @Nullable
-    Bytes writeTimes() {
-        return writeTimes == null ? null : writeTimes.toBytes();
+    Bytes writeTimes(SlotSet slots) {
+        return writeTimes == null ? null : writeTimes.toBytes(slots);
     }
 
     SlotWriteTimes useWriteTimes(SlotWriteTimes times) {
@@ -98,6 +98,14 @@ final class PartitionData {
         if (state.shards().registry().isEnrolled()) {
             (writeTimes == null ? useWriteTimes(new SlotWriteTimes()) : writeTimes).record(slot, stamp);
         }
+    }
+
+    Outcome importWriteTimes(RecoveryStep.ImportWriteTimes step) {
+        SlotWriteTimes times = SlotWriteTimes.of(step.times());
+        for (int slot : step.slots().minus(partition.owned()).toArray()) {
+            recordWrite(slot, Math.max(step.floor(), times.stampOf(slot)));
+        }
+        return HELD;
     }
 
     /** Called when the partition is destroyed. */
@@ -314,6 +322,7 @@ final class PartitionData {
             removeSlots(repair.discard(), stamp, changes);
         }
         if (!repair.adopt().isEmpty()) {
+            state.shards().recordWrites(info.id(), repair.adopt(), stamp);
             addSlots(partition, repair.adopt(), stamp);
         }
         if (!repair.discard().isEmpty() || !repair.adopt().isEmpty()) {

@@ -8,7 +8,7 @@ public sealed interface RecoveryStep extends ShardCommand {
     record Enroll(long epoch, Topology topology, ShardRegistry registry) implements RecoveryStep {
         @Override
         public Outcome applyTo(ShardLedger ledger, long stamp, List<Change> changes) {
-            return ledger.recovery().enroll(this);
+            return ledger.recovery().enroll(this, stamp);
         }
     }
 
@@ -31,11 +31,24 @@ public sealed interface RecoveryStep extends ShardCommand {
         }
     }
 
-    /** Changes nothing. The {@code beforeValue} is the partition's {@link SlotWriteTimes}. */
-    record ReadWriteTimes(long partitionId) implements RecoveryStep {
+    /** Changes nothing. The {@code beforeValue} is the {@link SlotWriteTimes} of these slots. */
+    record ReadWriteTimes(long partitionId, SlotSet slots) implements RecoveryStep {
         @Override
         public Outcome applyTo(ShardLedger ledger, long stamp, List<Change> changes) {
-            return ledger.step(partitionId, part -> new Outcome(Outcome.Status.HELD, 0, part.writeTimes(), 0));
+            return ledger.step(partitionId, part -> new Outcome(Outcome.Status.HELD, 0, part.writeTimes(slots), 0));
+        }
+    }
+
+    /**
+     * Gives the target of a move the {@link SlotWriteTimes} of the frozen slots, before their entries.
+     *
+     * @param floor the timestamp of the freeze if the source records no times; otherwise 0
+     */
+    record ImportWriteTimes(long epoch, long partitionId, long floor, SlotSet slots, Bytes times)
+            implements RecoveryStep {
+        @Override
+        public Outcome applyTo(ShardLedger ledger, long stamp, List<Change> changes) {
+            return ledger.step(epoch, partitionId, part -> part.importWriteTimes(this));
         }
     }
 

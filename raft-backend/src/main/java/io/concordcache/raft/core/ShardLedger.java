@@ -64,7 +64,10 @@ public final class ShardLedger {
      */
     public boolean needsFsync(Command command) {
         return command instanceof Command.Sharding sharding
-                ? !(sharding.step() instanceof ShardCommand.ClearSlots)
+                ? !(sharding.step() instanceof ShardCommand.ClearSlots
+                        || sharding.step() instanceof ShardCommand.Trim
+                        || sharding.step() instanceof RecoveryStep.ReadWriteTimes
+                        || sharding.step() instanceof RecoveryStep.ImportWriteTimes)
                 : command instanceof Command.DestroyCache destroy
                         && (isPartitioned(destroy.cacheId()) || !state.exists(destroy.cacheId()));
     }

@@ -40,7 +40,8 @@ final class ShardRecovery {
         }
     }
 
-    Outcome enroll(RecoveryStep.Enroll step) {
+    Outcome enroll(RecoveryStep.Enroll step, long stamp) {
+        boolean isFirst = !current.registry().isEnrolled();
         ShardIdentity now = identity();
         if (now.epoch() != step.epoch() || current.suspension() != 0) {
             return FAILED;
@@ -53,6 +54,14 @@ final class ShardRecovery {
                     current.registry().withGroups(step.registry().groups())));
         } else {
             return FAILED;
+        }
+        for (PartitionData data : state.shards().all()) {
+            long id = data.info().id();
+            boolean hasReceived = data.partition().lastGain() > Partition.idOf(id)
+                    || data.partition().incoming() != null;
+            if (isFirst && hasReceived) { // without write times, which the earlier owners may have
+                state.shards().recordWrites(id, SlotSet.ALL, stamp);
+            }
         }
         return HELD;
     }

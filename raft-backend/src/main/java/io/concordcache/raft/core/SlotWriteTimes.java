@@ -3,7 +3,7 @@ package io.concordcache.raft.core;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** When each hash slot of a partition was last written, rounded down to seconds. Not thread-safe. */
+/** When each hash slot of a partition was last written on any shard, rounded down to seconds. Not thread-safe. */
 public final class SlotWriteTimes {
     static final int HEAP_BYTES = SlotSet.SLOTS * Integer.BYTES;
 
@@ -29,12 +29,12 @@ public final class SlotWriteTimes {
         return times;
     }
 
-    /** Returns a little-endian time and slot number for each written slot. */
-    Bytes toBytes() {
+    /** Returns a little-endian time and slot number for each of these slots that was written. */
+    Bytes toBytes(SlotSet slots) {
         byte[] bytes = new byte[SlotSet.SLOTS * RECORD_BYTES];
         int length = 0;
         for (int slot = 0; slot < SlotSet.SLOTS; slot++) {
-            if (seconds[slot] != 0) {
+            if (seconds[slot] != 0 && slots.contains(slot)) {
                 long record = ((long) slot << Integer.SIZE) | Integer.toUnsignedLong(seconds[slot]);
                 for (int i = 0; i < RECORD_BYTES; i++) {
                     bytes[length++] = (byte) (record >>> (i * Byte.SIZE));

@@ -122,7 +122,8 @@ public final class StateView implements AutoCloseable {
         state.shards()
                 .all()
                 .forEach(data -> partitions.put(
-                        data.info().id(), new PartitionView(data.partition(), data.staged(), data.writeTimes())));
+                        data.info().id(),
+                        new PartitionView(data.partition(), data.staged(), data.writeTimes(SlotSet.ALL))));
         historyFloor = state.history().floor();
         history = state.history().view();
         state.sessions().forEach((client, session) -> sessions.put(client, session.copy()));

@@ -139,7 +139,7 @@ public final class ShardAdmin implements ShardChange.Handler {
         ClusterView view = view(store.operationTimeout());
         Topology after = TopologyChanges.abandon(view.topology(), change.name());
         Topology.Shard shard = Objects.requireNonNull(after.shard(change.name()));
-        if (view.states().containsKey(shard.id())) {
+        if (view.states().containsKey(shard.id()) && !view.hasLostDirectories(shard.id())) {
             throw refused("the shard '" + shard.name() + "' responds, so it is not lost; remove it without --lost");
         }
         Member survivor =

@@ -202,14 +202,25 @@ public final class ShardCoordinator implements AutoCloseable {
         return wanted;
     }
 
+    /** Reads all shards, and enforces the bounds of the caches. */
+    private ClusterView checkBounds(ShardDirectory shards) {
+        ClusterView view = ClusterView.of(shards.readAll(REMOTE_INTERVAL));
+        BoundsEnforcer.enforce(shards, view);
+        nextCheckNanos = System.nanoTime() + REMOTE_INTERVAL.toNanos();
+        return view;
+    }
+
     private void rebalance(String reported) {
         ShardDirectory shards = directory == null ? new ShardDirectory(home, connector) : directory;
         directory = shards;
-        ClusterView view = ClusterView.of(shards.readAll(REMOTE_INTERVAL));
+        ClusterView view = checkBounds(shards);
         boolean isDone = view.isDone();
         String problem = reported;
         boolean goesOn = !isDone;
         while (goesOn && !closed && leadingState.get() != null) {
+            if (System.nanoTime() - nextCheckNanos >= 0) {
+                var unused = checkBounds(shards);
+            }
             var unused = shards.refreshHome();
             long began = System.nanoTime();
             RebalanceRound.Result result =

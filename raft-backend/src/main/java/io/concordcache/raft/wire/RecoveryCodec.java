@@ -25,7 +25,8 @@ final class RecoveryCodec {
         DISCARD,
         RESTORE_TOPOLOGY,
         RESTORE_CACHE,
-        ALLOW_EVICTION
+        ALLOW_EVICTION,
+        IMPORT_WRITE_TIMES
     }
 
     private RecoveryCodec() {}
@@ -41,6 +42,11 @@ final class RecoveryCodec {
             begin(out, Tag.CONFIRM, confirm.epoch(), confirm.suspension());
         } else if (step instanceof RecoveryStep.ReadWriteTimes read) {
             begin(out, Tag.READ_WRITE_TIMES, read.partitionId());
+            ShardCodec.writeSlots(out, read.slots());
+        } else if (step instanceof RecoveryStep.ImportWriteTimes stage) {
+            begin(out, Tag.IMPORT_WRITE_TIMES, stage.epoch(), stage.partitionId(), stage.floor());
+            ShardCodec.writeSlots(out, stage.slots());
+            out.writeBytes(stage.times());
         } else if (step instanceof RecoveryStep.Discard discard) {
             begin(out, Tag.DISCARD, discard.epoch(), discard.suspension(), discard.partitionId());
             ShardCodec.writeSlots(out, discard.slots());
@@ -72,7 +78,10 @@ final class RecoveryCodec {
             case ENROLL -> new RecoveryStep.Enroll(in.readLong(), readTopology(in), readRegistry(in));
             case SUSPEND -> new RecoveryStep.Suspend();
             case CONFIRM -> new RecoveryStep.Confirm(in.readLong(), in.readLong());
-            case READ_WRITE_TIMES -> new RecoveryStep.ReadWriteTimes(in.readLong());
+            case READ_WRITE_TIMES -> new RecoveryStep.ReadWriteTimes(in.readLong(), ShardCodec.readSlots(in));
+            case IMPORT_WRITE_TIMES ->
+                new RecoveryStep.ImportWriteTimes(
+                        in.readLong(), in.readLong(), in.readLong(), ShardCodec.readSlots(in), in.readBytes());
             case DISCARD ->
                 new RecoveryStep.Discard(in.readLong(), in.readLong(), in.readLong(), ShardCodec.readSlots(in));
             case RESTORE_TOPOLOGY ->

@@ -55,10 +55,9 @@ class MoveEffectsIT {
                     .anyMatch(each -> each.entries() > each.partition().share(400) + 1);
 
             cache.fill(400, 1_000, 10);
-            await().atMost(PATIENCE).untilAsserted(() -> {
-                BoundsEnforcer.enforce(cache.store().directory(), cluster.view());
-                assertThat(cache.store().size(cache.id())).isBetween(398L, 400L);
-            });
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> assertThat(cache.store().size(cache.id())).isBetween(398L, 400L));
         }
     }
 

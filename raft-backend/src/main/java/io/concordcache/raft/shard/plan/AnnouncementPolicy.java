@@ -58,6 +58,11 @@ public final class AnnouncementPolicy {
                 || (!isSameCluster && topology.shards().size() > 1)) {
             return problem("the servers of the home shard now belong to another sharded cluster; check shard.home");
         }
+        if (!isHomeOf(own, home) && !cacheNames(own).containsAll(cacheNames(home))) {
+            return problem("the servers in shard.home have the partitioned caches " + cacheNames(home)
+                    + ", but this shard has " + cacheNames(own)
+                    + ", so they seem to be another cluster; check shard.home");
+        }
         if (isSameCluster && home.registry().removed().contains(id)) {
             return new Decision(
                     null, true, "this shard was removed from its cluster, and serves no slots; stop its servers");
@@ -80,6 +85,12 @@ public final class AnnouncementPolicy {
                 : problem("the home shard knows the servers " + known.servers()
                         + " in place of these; if that is outdated, run: concord shards add " + known.name() + " "
                         + String.join(",", voters));
+    }
+
+    private static List<String> cacheNames(ShardState state) {
+        return state.partitions().stream()
+                .map(each -> each.info().definition().name())
+                .toList();
     }
 
     /** Returns why an unclaimed group does not register under this name; empty if it does, or if the coordinator is about to claim it. */

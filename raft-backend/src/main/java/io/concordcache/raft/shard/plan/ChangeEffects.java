@@ -13,8 +13,9 @@ public final class ChangeEffects {
     /** Describes the removal of a shard that keeps its data. */
     public static String ofRemoval(ClusterView view, Topology.Shard shard) {
         ShardState state = view.states().get(shard.id());
-        return state == null
-                ? "move the entries of the shard '" + shard.name() + "' to the other shards once it responds"
+        return state == null || view.hasLostDirectories(shard.id())
+                ? "move the entries of the shard '" + shard.name()
+                        + "' to the other shards once it responds with its data"
                 : "move " + entries(state) + " entries from the shard '" + shard.name() + "' to the other shards";
     }
 

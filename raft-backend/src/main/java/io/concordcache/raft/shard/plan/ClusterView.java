@@ -172,6 +172,11 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
         return lost;
     }
 
+    /** Returns whether a shard is enrolled, or will be before this round moves slots. */
+    boolean recordsWrites(long shardId) {
+        return state(shardId).registry().isEnrolled() || (canRecover(Topology.HOME) && canRecover(shardId));
+    }
+
     boolean canRecover(long shardId) {
         return state(shardId).level() >= FeatureLevel.SHARD_RECOVERY;
     }
@@ -191,7 +196,7 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
     }
 
     /** Returns whether an empty group responds in place of a shard whose data directories may still exist. */
-    boolean hasLostDirectories(long shardId) {
+    public boolean hasLostDirectories(long shardId) {
         return isReplaced(shardId)
                 && !hasLostMemory(shardId)
                 && !state(shardId).registry().isEnrolled();

@@ -8,14 +8,15 @@ import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.SlotWriteTimes;
 import io.concordcache.raft.core.Topology;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
- * Leaves one copy of each slot that several shards claim: the one with the newest ownership epoch. That is the timestamp at which its
- * partition last gained slots, or the slot's last write if that is later. A move orders these timestamps whatever the clocks show.
+ * Leaves one copy of each slot that several shards claim: the one with the newest ownership epoch. That is the time of the slot's last
+ * write, which moves with it, and then the timestamp at which its partition last gained slots. A move orders both whatever the clocks show.
  */
 final class OwnershipResolver {
-    private record Claim(Topology.Shard shard, SlotSet slots, long gained, boolean isStaged) {}
+    private record Claim(Topology.Shard shard, SlotSet slots, long gained) {}
 
     private final ClusterView view;
     private final SlotMover mover;
@@ -36,15 +37,17 @@ final class OwnershipResolver {
         }
         long[] newest = new long[SlotSet.SLOTS];
         long[] winners = new long[SlotSet.SLOTS];
+        claims.sort(Comparator.comparingLong(Claim::gained));
+        boolean haveTimes = claims.stream().allMatch(claim -> claim.slots.isEmpty() || hasTimes(claim));
         for (Claim claim : claims) {
             SlotWriteTimes writes = SlotWriteTimes.of(
-                    claim.isStaged || !view.canRecover(claim.shard.id())
-                            ? null
-                            : mover.require(claim.shard, new RecoveryStep.ReadWriteTimes(partitionId))
-                                    .beforeValue());
+                    hasTimes(claim)
+                            ? mover.require(claim.shard, new RecoveryStep.ReadWriteTimes(partitionId, claim.slots))
+                                    .beforeValue()
+                            : null);
             for (int slot : claim.slots.toArray()) {
-                long ownership = Math.max(claim.gained, writes.stampOf(slot));
-                if (ownership > newest[slot]) {
+                long ownership = Math.max(haveTimes ? 0 : claim.gained, writes.stampOf(slot));
+                if (ownership >= newest[slot]) {
                     newest[slot] = ownership;
                     winners[slot] = claim.shard.id();
                 }
@@ -58,17 +61,21 @@ final class OwnershipResolver {
         return changed;
     }
 
+    private boolean hasTimes(Claim claim) {
+        return view.state(claim.shard.id()).registry().isEnrolled();
+    }
+
     /** Staged slots count once their source has released them. */
     private List<Claim> claims(long partitionId) {
         List<Claim> claims = new ArrayList<>();
         for (Topology.Shard shard : view.reachable()) {
             Partition partition = view.partition(shard.id(), partitionId);
             if (partition != null) {
-                claims.add(new Claim(shard, partition.owned(), partition.lastGain(), false));
+                claims.add(new Claim(shard, partition.owned(), partition.lastGain()));
                 Partition.Incoming staged = partition.incoming();
                 long released = staged == null ? 0 : view.releaseOf(staged, partitionId);
                 if (staged != null && released != 0) {
-                    claims.add(new Claim(shard, staged.slots(), released, true));
+                    claims.add(new Claim(shard, staged.slots(), released));
                 }
             }
         }

@@ -8,6 +8,7 @@ import io.concordcache.raft.core.ShardIdentity;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.shard.plan.SlotMover.Move;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -218,8 +219,6 @@ public final class RebalanceRound {
         return changed;
     }
 
-    private record Move(long partitionId, Topology.Shard source, Topology.Shard target, SlotSet slots) {}
-
     private Progress moveNext(ClusterView view, SlotMover mover, long epoch) {
         List<Move> possible = new ArrayList<>();
         for (ShardState.PartitionState cache : view.caches()) {
@@ -253,7 +252,7 @@ public final class RebalanceRound {
         }
         Move next = choose(possible, view, epoch);
         try {
-            mover.move(next.partitionId, next.source, next.target, next.slots, limits);
+            mover.move(view, next, limits);
             return Progress.MOVED;
         } catch (SlotMover.StepFailedException e) {
             problems.add(String.valueOf(e.getMessage()));
@@ -277,7 +276,8 @@ public final class RebalanceRound {
      */
     private static Move choose(List<Move> possible, ClusterView view, long epoch) {
         if (view.home().identity().problem().isEmpty()) {
-            return Collections.max(possible, Comparator.comparingInt(move -> move.slots.size()));
+            return Collections.max(
+                    possible, Comparator.comparingInt(move -> move.slots().size()));
         }
         return possible.get(Math.floorMod((epoch * 0x9e3779b97f4a7c15L) >>> 32, possible.size()));
     }

@@ -4,6 +4,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.SlotSet;
@@ -60,14 +61,36 @@ final class SlotMover {
         }
     }
 
-    /** Moves some of the candidate slots. */
-    void move(long partitionId, Topology.Shard source, Topology.Shard target, SlotSet candidates, MoveLimits limits) {
+    /** Slots that should move. */
+    record Move(long partitionId, Topology.Shard source, Topology.Shard target, SlotSet slots) {}
+
+    /** Moves some of the slots. */
+    void move(ClusterView view, Move move, MoveLimits limits) {
+        long partitionId = move.partitionId;
+        Topology.Shard source = move.source;
+        Topology.Shard target = move.target;
         Outcome frozen = require(
                 source,
                 new ShardCommand.Freeze(
-                        epoch, partitionId, target.id(), candidates, limits.maxBytes(), limits.freezeMillis()));
+                        epoch, partitionId, target.id(), move.slots, limits.maxBytes(), limits.freezeMillis()));
         try {
-            copy(partitionId, source, target, SlotSet.of(frozen.beforeValue()));
+            SlotSet slots = SlotSet.of(frozen.beforeValue());
+            if (view.recordsWrites(target.id())) {
+                boolean hasTimes = view.recordsWrites(source.id());
+                Bytes times = hasTimes
+                        ? require(source, new RecoveryStep.ReadWriteTimes(partitionId, slots))
+                                .beforeValue()
+                        : null;
+                require(
+                        target,
+                        new RecoveryStep.ImportWriteTimes(
+                                epoch,
+                                partitionId,
+                                hasTimes ? 0 : frozen.afterVersion(),
+                                slots,
+                                times == null ? Bytes.EMPTY : times));
+            }
+            copy(partitionId, source, target, slots);
         } catch (StepFailedException e) {
             require(source, new ShardCommand.EndMove(epoch, partitionId, epoch)); // safe: no release was sent
             throw e;

@@ -33,6 +33,7 @@ class RecoveryPhaseTest {
         beforeShards = home.copyDirectories();
         change(now -> TopologyChanges.add(now, added.name, List.of(added.address)));
         runUntilIdle();
+        cluster.advanceClocks(1_000);
         keysOfAdded().forEach(cache::write);
     }
 
@@ -74,6 +75,8 @@ class RecoveryPhaseTest {
         restart(home, beforeShards);
         assertThat(runUntilIdle()).isEmpty();
         cache.write(keysOfAdded().get(0));
+        change(now -> TopologyChanges.add(now, "other", List.of(cluster.shards.get(2).address)));
+        assertThat(runUntilIdle()).isEmpty(); // a move does not make an old copy newer
 
         added.isDown = false;
         restart(added, added.copyDirectories());
@@ -199,5 +202,15 @@ class RecoveryPhaseTest {
 
         assertThat(runUntilIdle()).isEmpty();
         assertThat(cluster.topology().shards()).hasSize(3);
+    }
+
+    @Test
+    void aShardDoesNotJoinAClusterWithOtherPartitionedCaches() {
+        home.startEmpty();
+        var unused = new AcknowledgedWrites(cluster, "unrelated");
+
+        assertThat(AnnouncementPolicy.announce(added.describe(), home.describe(), shard -> true)
+                        .problem())
+                .contains("check shard.home");
     }
 }

@@ -1,22 +1,24 @@
 package io.concordcache.raft.shard.plan;
 
-import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.store.StoreUnavailableException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -47,12 +49,18 @@ final class SimulatedCluster {
     private final List<String> trace;
 
     SimulatedCluster(Random random, BrokenRule broken, List<String> trace) {
+        this(random, broken, trace, shard -> FeatureLevel.LATEST);
+    }
+
+    /** @param levels the feature level of each shard, by index */
+    SimulatedCluster(Random random, BrokenRule broken, List<String> trace, IntUnaryOperator levels) {
         this.random = random;
         this.broken = broken;
         this.trace = trace;
         int maxSkewMillis = random.nextInt(4) == 0 ? 5_000 : 900;
         for (int i = 0, count = 3 + random.nextInt(2); i < count; i++) {
-            shards.add(new SimulatedShard(i == 0 ? "home" : "shard" + i, START_MILLIS + random.nextInt(maxSkewMillis)));
+            shards.add(new SimulatedShard(
+                    i == 0 ? "home" : "shard" + i, START_MILLIS + random.nextInt(maxSkewMillis), levels.applyAsInt(i)));
         }
         while (keys.size() < 16) {
             keys.add(randomKey());
@@ -76,7 +84,11 @@ final class SimulatedCluster {
 
     SimulatedShard find(Topology.Shard shard) {
         return shards.stream()
-                .filter(each -> shard.id() == Topology.HOME ? each.equals(home()) : shard.servers().contains(each.address)).findFirst().orElseThrow(() -> new StoreUnavailableException("connection refused"));
+                .filter(each -> shard.id() == Topology.HOME
+                        ? each.equals(home())
+                        : shard.servers().contains(each.address))
+                .findFirst()
+                .orElseThrow(() -> new StoreUnavailableException("connection refused"));
     }
 
     boolean isMoving() {
@@ -130,7 +142,7 @@ final class SimulatedCluster {
     }
 
     void check() {
-onCheck.run();
+        onCheck.run();
         for (CacheModel cache : caches) {
             cache.check(shards);
             for (SimulatedShard shard : shards) {

@@ -1,15 +1,14 @@
 package io.concordcache.raft.shard.plan;
 
-import io.concordcache.raft.core.ShardGroup;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardGroup;
 import io.concordcache.raft.core.ShardIdentity;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
@@ -42,8 +41,9 @@ final class SimulatedShard {
     /** By partition, the released slots that a lease may still serve, because no release has been acknowledged. */
     final Map<Long, SlotSet> leased = new TreeMap<>();
 
+    private final int level;
     private long groupId;
-private long lastGroupId;
+    private long lastGroupId;
     private long clockMillis;
     private CacheMachine machine;
     private ClientId session;
@@ -51,10 +51,11 @@ private long lastGroupId;
     private StateView openView;
     private byte[] snapshotAtOpening;
 
-    SimulatedShard(String name, long clockMillis) {
+    SimulatedShard(String name, long clockMillis, int level) {
+        this.level = level;
         this.name = name;
-this.address = name + ":7000";
-this.lastGroupId = (long) name.hashCode() << Integer.SIZE;
+        this.address = name + ":7000";
+        this.lastGroupId = (long) name.hashCode() << Integer.SIZE;
         this.clockMillis = clockMillis;
         startEmpty();
     }
@@ -66,7 +67,7 @@ this.lastGroupId = (long) name.hashCode() << Integer.SIZE;
         groupId = ++lastGroupId;
         machine = new CacheMachine(CommandCodec::decodeCommand);
         register();
-        apply(new Command.SetLevel(FeatureLevel.LATEST));
+        apply(new Command.SetLevel(level));
     }
 
     /** A copy of the data directories. */
@@ -140,7 +141,10 @@ this.lastGroupId = (long) name.hashCode() << Integer.SIZE;
     }
 
     ShardState describe() {
-        Response response = new Response.Shard(state().shards().describe(clockMillis, new ShardGroup(groupId, 0, isInMemory ? 0 : 1, List.of(address)), 0), 0);
+        Response response = new Response.Shard(
+                state().shards()
+                        .describe(clockMillis, new ShardGroup(groupId, 0, isInMemory ? 0 : 1, List.of(address)), 0),
+                0);
         return ((Response.Shard) ResponseCodec.decode(ResponseCodec.encode(response))).state();
     }
 
@@ -173,7 +177,7 @@ this.lastGroupId = (long) name.hashCode() << Integer.SIZE;
     void restore() {
         closeView();
         byte[] snapshot = write(machine.view());
-machine = read(snapshot, state().lastStamp());
+        machine = read(snapshot, state().lastStamp());
         Violation.check(
                 Arrays.equals(write(machine.view()), snapshot),
                 Violation.Kind.SNAPSHOT,
