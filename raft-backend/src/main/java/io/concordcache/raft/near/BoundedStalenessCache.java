@@ -184,7 +184,7 @@ public final class BoundedStalenessCache implements ChangeListener {
         }
         releases = bySlot;
         // Only frees memory: it can miss a concurrent load.
-        copies.keySet().stream().filter(slots::containsKey).forEach(copies::remove);
+        copies.keySet().stream().filter(slots::containsKey).toList().forEach(copies::remove);
     }
 
     /** Called after all changes up to this log index have been delivered. */
