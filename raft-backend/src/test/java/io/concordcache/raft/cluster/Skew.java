@@ -76,7 +76,8 @@ public final class Skew implements ClassFileTransformer {
     @Override
     public byte[] transform(
             ClassLoader loader, String name, Class<?> redefined, ProtectionDomain domain, byte[] content) {
-        if (loader == null || HERE.equals(name) || !new String(content, StandardCharsets.ISO_8859_1).contains(CLOCK)) {
+        boolean isOfJdk = loader == null || loader == ClassLoader.getPlatformClassLoader();
+        if (isOfJdk || HERE.equals(name) || !new String(content, StandardCharsets.ISO_8859_1).contains(CLOCK)) {
             return null;
         }
         ClassReader reader = new ClassReader(content);
