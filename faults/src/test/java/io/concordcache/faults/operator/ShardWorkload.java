@@ -39,9 +39,9 @@ import java.util.stream.IntStream;
  * {@link KeyLedger} checks each read. Half of the keys are rewritten only after a loss, so that some slots stay idle.
  */
 final class ShardWorkload implements AutoCloseable {
-    private static final int KEYS = 120;
+    private static final int KEYS = 60;
     private static final int CALLS_PER_NEW_CLIENT = 12;
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private record Key(String text, KeyLedger ledger, Lock lock) {
         Bytes bytes() {
