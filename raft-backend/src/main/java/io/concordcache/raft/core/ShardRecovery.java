@@ -55,15 +55,21 @@ final class ShardRecovery {
         } else {
             return FAILED;
         }
-        for (PartitionData data : state.shards().all()) {
-            long id = data.info().id();
-            boolean hasReceived = data.partition().lastGain() > Partition.idOf(id)
-                    || data.partition().incoming() != null;
-            if (isFirst && hasReceived) { // without write times, which the earlier owners may have
-                state.shards().recordWrites(id, SlotSet.ALL, stamp);
-            }
+        if (isFirst) {
+            state.shards().all().forEach(data -> estimateWriteTimes(data.info().id(), data.partition(), stamp));
         }
         return HELD;
+    }
+
+    /** Slots that arrived without their write times count as written on arrival, so that no earlier owner's copy is newer. */
+    private void estimateWriteTimes(long partitionId, Partition partition, long stamp) {
+        Partition.Incoming incoming = partition.incoming();
+        if (partition.lastGain() > Partition.idOf(partitionId)) {
+            state.shards().recordWrites(partitionId, partition.owned(), partition.lastGain());
+        }
+        if (incoming != null) {
+            state.shards().recordWrites(partitionId, incoming.slots(), stamp);
+        }
     }
 
     Outcome suspend(long stamp) {

@@ -147,7 +147,7 @@ public final class ShardAnnouncer implements AutoCloseable {
     private ShardState readHome(ShardState own) {
         List<String> recorded = own.registry().group(Topology.HOME).voters();
         try {
-            if (home != null || !configuredHome.containsAll(recorded)) {
+            if (!recorded.isEmpty()) {
                 ShardState state = (home == null ? connect(recorded) : home).shardState();
                 if (AnnouncementPolicy.isHomeOf(own, state)) {
                     return state;

@@ -56,12 +56,17 @@ public final class AnnouncementPolicy {
         }
         if (home.identity().isDataShard()
                 || (!isSameCluster && topology.shards().size() > 1)) {
-            return problem("the servers of the home shard now belong to another sharded cluster; check shard.home");
+            return problem(
+                    "the servers of the home shard now belong to another sharded cluster; check shard.home. If they replace a home shard that lost its data, remove the shards that were added to it, and this one rejoins");
         }
-        if (!isHomeOf(own, home) && !cacheNames(own).containsAll(cacheNames(home))) {
-            return problem("the servers in shard.home have the partitioned caches " + cacheNames(home)
-                    + ", but this shard has " + cacheNames(own)
-                    + ", so they seem to be another cluster; check shard.home");
+        if (!isHomeOf(own, home)
+                && home.ordinaryCaches() > 0
+                && Collections.disjoint(
+                        home.group().voters(),
+                        own.registry().group(Topology.HOME).voters())) {
+            return problem(
+                    "the servers in shard.home have caches, and none of the home shard's addresses, so they seem to be another cluster;"
+                            + " check shard.home. A replacement at new addresses must start before the applications");
         }
         if (isSameCluster && home.registry().removed().contains(id)) {
             return new Decision(
@@ -85,12 +90,6 @@ public final class AnnouncementPolicy {
                 : problem("the home shard knows the servers " + known.servers()
                         + " in place of these; if that is outdated, run: concord shards add " + known.name() + " "
                         + String.join(",", voters));
-    }
-
-    private static List<String> cacheNames(ShardState state) {
-        return state.partitions().stream()
-                .map(each -> each.info().definition().name())
-                .toList();
     }
 
     /** Returns why an unclaimed group does not register under this name; empty if it does, or if the coordinator is about to claim it. */

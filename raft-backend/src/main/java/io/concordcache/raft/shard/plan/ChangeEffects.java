@@ -42,7 +42,7 @@ public final class ChangeEffects {
         }
         for (Topology.Shard shard : view.reachable()) {
             for (ShardState.PartitionState orphan : view.orphans(shard.id())) {
-                effects.add("delete " + orphan.entries() + " entries of an earlier cache '"
+                effects.add("delete " + orphan.entries() + " entries of the forgotten cache '"
                         + orphan.info().definition().name() + "' from the shard '" + shard.name() + "'");
             }
         }

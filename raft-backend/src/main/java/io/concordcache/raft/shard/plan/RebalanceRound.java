@@ -129,7 +129,7 @@ public final class RebalanceRound {
             throw new SlotMover.StepFailedException(
                     "shard '" + shard.name() + "' has joined the home shard at "
                             + added.registry().group(Topology.HOME).voters()
-                            + "; to get it back, stop that one, and name this one in --home",
+                            + "; stop these servers. To use them instead, and lose that one's writes, stop that one and name these in --home",
                     null);
         }
     }

@@ -3,6 +3,7 @@ package io.concordcache.raft.shard.plan;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Topology;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -10,14 +11,30 @@ import java.util.Map;
  * moves only its own slots.
  */
 public final class SlotPlacement {
-    private final Map<Long, SlotSet> shares = new HashMap<>();
+    private static final int MAX_CACHED = 16;
+
+    /** Every round and health check needs a placement, which takes a millisecond to compute. Guarded by itself. */
+    private static final Map<List<Long>, Map<Long, SlotSet>> CACHED = new HashMap<>();
+
+    private final Map<Long, SlotSet> shares;
 
     /** Places the slots on the staying shards of a topology. */
     public SlotPlacement(Topology topology) {
-        long[] staying = topology.shards().stream()
+        List<Long> staying = topology.shards().stream()
                 .filter(Topology.Shard::isStaying)
-                .mapToLong(Topology.Shard::id)
-                .toArray();
+                .map(Topology.Shard::id)
+                .toList();
+        synchronized (CACHED) {
+            if (CACHED.size() > MAX_CACHED) {
+                CACHED.clear();
+            }
+            shares = CACHED.computeIfAbsent(staying, SlotPlacement::place);
+        }
+    }
+
+    private static Map<Long, SlotSet> place(List<Long> shardIds) {
+        long[] staying = shardIds.stream().mapToLong(Long::longValue).toArray();
+        Map<Long, SlotSet> shares = new HashMap<>();
         long[] owners = new long[SlotSet.SLOTS];
         for (int slot = 0; slot < SlotSet.SLOTS; slot++) {
             long highest = Long.MIN_VALUE;
@@ -32,6 +49,7 @@ public final class SlotPlacement {
         for (long shard : staying) {
             shares.put(shard, SlotSet.where(slot -> owners[slot] == shard));
         }
+        return shares;
     }
 
     /** Returns the slots that a shard should own. */

@@ -27,14 +27,18 @@ final class TopologyRestorer {
                                 && !home.registry().removed().contains(shard.id()));
     }
 
-    /** Returns whether the added shard has joined another group since, which replaced this home shard. Only the added shard can undo that. */
+    /** Returns whether the added shard follows a replacement or a recovery of this home shard. Only the added shard can undo that. */
     static boolean isSuperseded(ShardState home, ShardState added) {
         ShardGroup followed = added.registry().group(Topology.HOME);
         return added.identity().homeId() == home.identity().homeId()
-                && followed.isOtherThan(home.group())
-                && followed.isOtherThan(home.registry().group(Topology.HOME))
+                && isOtherLog(followed, home.group())
+                && isOtherLog(followed, home.registry().group(Topology.HOME))
                 && added.identity().topology().version()
                         > home.identity().topology().version();
+    }
+
+    private static boolean isOtherLog(ShardGroup one, ShardGroup other) {
+        return one.isOtherThan(other) || (one.id() == other.id() && one.recoveries() != other.recoveries());
     }
 
     /** Returns the step that gives the home shard all shards that either knows, except the removed ones. */
@@ -56,10 +60,15 @@ final class TopologyRestorer {
             if (!prefersCopy) {
                 removed.remove(shard.id());
             }
-            boolean takesState = prefersCopy && shard.state() != Topology.State.LOST;
-            shards.put(
-                    shard.id(),
-                    other != null && takesState && other.name().equals(shard.name()) ? shard.in(other.state()) : shard);
+            if (other == null) {
+                shards.put(shard.id(), shard);
+            } else {
+                // The addresses come from the same side as the group, or they would look like a load balancer's.
+                Topology.Shard located = known.groups().containsKey(shard.id()) ? shard : other;
+                shards.put(
+                        shard.id(),
+                        located.in((prefersCopy && shard.state() != Topology.State.LOST ? other : shard).state()));
+            }
         }
         removed.addAll(known.removed());
         shards.keySet().removeAll(removed);

@@ -205,12 +205,27 @@ class RecoveryPhaseTest {
     }
 
     @Test
-    void aShardDoesNotJoinAClusterWithOtherPartitionedCaches() {
+    void aShardDoesNotJoinAnotherClusterThatHasCaches() {
+        home.address = "elsewhere:7000";
         home.startEmpty();
         var unused = new AcknowledgedWrites(cluster, "unrelated");
 
         assertThat(AnnouncementPolicy.announce(added.describe(), home.describe(), shard -> true)
                         .problem())
                 .contains("check shard.home");
+    }
+
+    @Test
+    void theMembersThatARecoveryDroppedAreNoSecondHomeShard() {
+        SimulatedShard.Directories dropped = home.copyDirectories();
+        home.recoveries = 1;
+        restart(home, dropped);
+        assertThat(runUntilIdle()).isEmpty();
+
+        home.recoveries = 0;
+        restart(home, dropped);
+
+        assertThat(runUntilIdle()).contains("has joined the home shard at");
+        assertThat(home.describe().isSuspended()).isTrue();
     }
 }

@@ -1,18 +1,18 @@
 package io.concordcache.raft.shard.plan;
 
-import java.util.List;
-import java.util.Random;
-import java.util.TreeSet;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.ShardRegistry;
-import io.concordcache.raft.store.RequestRejectedException;
-import java.util.Map;
 import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.store.RequestRejectedException;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
  * One seeded run of operator actions on shards, with real rounds, announcements and state machines: additions, removals and repairs,
@@ -46,8 +46,13 @@ final class ShardOperatorSimulation {
 
     void run() {
         change(now -> TopologyChanges.allowClockSkew(now, true));
-        cluster.apply(cluster.home(), new RecoveryStep.Enroll(0, cluster.topology(),
-                ShardRegistry.NONE.withGroups(Map.of(Topology.HOME, cluster.home().describe().group()))));
+        cluster.apply(
+                cluster.home(),
+                new RecoveryStep.Enroll(
+                        0,
+                        cluster.topology(),
+                        ShardRegistry.NONE.withGroups(
+                                Map.of(Topology.HOME, cluster.home().describe().group()))));
         createCache();
         remember(cluster.home());
         add(cluster.shards.get(1));
@@ -123,10 +128,13 @@ final class ShardOperatorSimulation {
     }
 
     private RebalanceRound.Result round() {
-        MoveLimits limits = new MoveLimits(eventsLeft > 0 && cluster.chance(40) ? cluster.random.nextInt(800) : 1 << 20, 2_000);
+        MoveLimits limits =
+                new MoveLimits(eventsLeft > 0 && cluster.chance(40) ? cluster.random.nextInt(800) : 1 << 20, 2_000);
         runningRounds++;
         try {
-            RebalanceRound.Result result = new RebalanceRound(network.newPort(), limits, topology -> true, home -> !awaitsAnnouncement()).run();
+            RebalanceRound.Result result = new RebalanceRound(
+                            network.newPort(), limits, topology -> true, home -> !awaitsAnnouncement())
+                    .run();
             cluster.log(result::toString);
             cluster.report(result.problem());
             return result;
@@ -139,13 +147,16 @@ final class ShardOperatorSimulation {
 
     /** The protocol's one assumption: a shard that neither the home shard nor any that it lists knows announces itself within the grace period. */
     private boolean awaitsAnnouncement() {
-        Set<Long> known = new TreeSet<>(cluster.home().state().shards().registry().removed());
+        Set<Long> known =
+                new TreeSet<>(cluster.home().state().shards().registry().removed());
         for (SimulatedShard shard : cluster.shards) {
             if (listed(shard) != null) {
                 shard.identity().topology().shards().forEach(each -> known.add(each.id()));
             }
         }
-        return cluster.shards.stream().anyMatch(shard -> isEnrolled(shard) && !known.contains(shard.identity().shardId()));
+        return cluster.shards.stream()
+                .anyMatch(shard ->
+                        isEnrolled(shard) && !known.contains(shard.identity().shardId()));
     }
 
     private Topology.Shard listed(SimulatedShard shard) {
@@ -160,7 +171,8 @@ final class ShardOperatorSimulation {
         if (shard.isDown || !shard.identity().isDataShard() || cluster.broken == BrokenRule.SHARDS_ANNOUNCE) {
             return;
         }
-        AnnouncementPolicy.Decision decision = AnnouncementPolicy.announce(shard.describe(), cluster.home().describe(), known -> false);
+        AnnouncementPolicy.Decision decision =
+                AnnouncementPolicy.announce(shard.describe(), cluster.home().describe(), known -> false);
         if (decision.step() != null) {
             cluster.count("announcements", 1);
             cluster.apply(cluster.home(), decision.step());
@@ -193,11 +205,17 @@ final class ShardOperatorSimulation {
 
     /** With the checks of {@code ShardAddition}. */
     private void add(SimulatedShard shard) {
-        if (cluster.home().state().shards().registry().removed().contains(shard.identity().shardId())) {
+        if (cluster.home()
+                .state()
+                .shards()
+                .registry()
+                .removed()
+                .contains(shard.identity().shardId())) {
             cluster.log(() -> shard.name + " was removed, and is emptied as advised");
             startEmpty(shard);
         }
-        if (!cluster.home().describe().isSuspended() && (!shard.identity().isDataShard() || cluster.topology().shard(shard.name) != null)) {
+        if (!cluster.home().describe().isSuspended()
+                && (!shard.identity().isDataShard() || cluster.topology().shard(shard.name) != null)) {
             change(now -> TopologyChanges.add(now, shard.name, List.of(shard.address)));
         }
     }
@@ -267,7 +285,8 @@ final class ShardOperatorSimulation {
                 change(TopologyChanges::repair);
             }
             for (Topology.Shard shard : cluster.topology().shards()) {
-                if (cluster.shards.stream().noneMatch(each -> isEnrolled(each) && each.identity().shardId() == shard.id())) {
+                if (cluster.shards.stream()
+                        .noneMatch(each -> isEnrolled(each) && each.identity().shardId() == shard.id())) {
                     change(now -> TopologyChanges.abandon(now, shard.name()));
                 }
             }

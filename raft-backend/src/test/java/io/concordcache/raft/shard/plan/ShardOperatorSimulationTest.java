@@ -1,20 +1,21 @@
 package io.concordcache.raft.shard.plan;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.fuzz.SampleSize;
 import java.io.IOException;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.LongStream;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.api.Test;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.ArrayList;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.concordcache.raft.fuzz.SampleSize;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ShardOperatorSimulationTest {
     private static final long SEEDS = SampleSize.of("concord.shard.seeds", 240);
@@ -49,9 +50,17 @@ class ShardOperatorSimulationTest {
             run(new ShardOperatorSimulation(seed, BrokenRule.NONE, trace));
             Files.write(Path.of("target", "shard-operator-" + seed + ".log"), trace);
         }
-        assertThat(failures).as("violations by seed; traces are in target/shard-operator-SEED.log").isEmpty();
+        assertThat(failures)
+                .as("violations by seed; traces are in target/shard-operator-SEED.log")
+                .isEmpty();
         if (SEEDS >= 10) {
-            assertThat(List.of("recoveries", "old directories", "new addresses", "full shards", "announcements", "kept writes"))
+            assertThat(List.of(
+                            "recoveries",
+                            "old directories",
+                            "new addresses",
+                            "full shards",
+                            "announcements",
+                            "kept writes"))
                     .allMatch(event -> counts.getOrDefault(event, 0L) > 0);
         }
     }

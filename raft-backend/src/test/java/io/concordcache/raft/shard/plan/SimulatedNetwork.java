@@ -1,10 +1,10 @@
 package io.concordcache.raft.shard.plan;
 
-import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.RecoveryStep;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.ShardIdentity;
 import io.concordcache.raft.core.ShardState;
@@ -138,9 +138,9 @@ final class SimulatedNetwork {
                     return new Outcome(Outcome.Status.HELD, 0, null, move.released());
                 }
             }
-if (breaks(BrokenRule.FORGOTTEN_CACHES_RETURN) && step instanceof RecoveryStep.RestoreCache) {
-return new Outcome(Outcome.Status.NO_CACHE, 0, null, 0);
-}
+            if (breaks(BrokenRule.FORGOTTEN_CACHES_RETURN) && step instanceof RecoveryStep.RestoreCache) {
+                return new Outcome(Outcome.Status.NO_CACHE, 0, null, 0);
+            }
             boolean isFence = step instanceof ShardCommand.BeginRound || step instanceof ShardCommand.Fence;
             if (!isFence && !(step instanceof RecoveryStep.Suspend)) {
                 sent.add(message);
@@ -185,7 +185,9 @@ return new Outcome(Outcome.Status.NO_CACHE, 0, null, 0);
                             state.level(),
                             state.ordinaryCaches(),
                             state.stamp(),
-                            state.nowMillis(), state.details()) : state;
+                            state.nowMillis(),
+                            state.details())
+                    : state;
         }
 
         @Override

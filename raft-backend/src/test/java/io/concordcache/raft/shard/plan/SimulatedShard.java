@@ -36,6 +36,7 @@ final class SimulatedShard {
     boolean isDown;
     boolean isFull;
     boolean isInMemory;
+    long recoveries;
     String address;
 
     /** By partition, the released slots that a lease may still serve, because no release has been acknowledged. */
@@ -143,7 +144,10 @@ final class SimulatedShard {
     ShardState describe() {
         Response response = new Response.Shard(
                 state().shards()
-                        .describe(clockMillis, new ShardGroup(groupId, 0, isInMemory ? 0 : 1, List.of(address)), 0),
+                        .describe(
+                                clockMillis,
+                                new ShardGroup(groupId, recoveries, isInMemory ? 0 : 1, List.of(address)),
+                                0),
                 0);
         return ((Response.Shard) ResponseCodec.decode(ResponseCodec.encode(response))).state();
     }
