@@ -127,6 +127,8 @@ final class ShardSupervisor implements AutoCloseable {
         // A home shard that was rolled back waits for the shards that were removed since, unless another knows of that.
         Optional<Shard> gone = view.topology().shards().stream()
                 .filter(shard -> shard.state() == State.ACTIVE && !view.states().containsKey(shard.id()))
+                .filter(shard -> view.states().values().stream()
+                        .noneMatch(state -> state.registry().removed().contains(shard.id())))
                 .findFirst();
         if (gone.isPresent() && view.problem().contains("can confirm")) {
             follow(view, "remove " + gone.get().name() + " --lost");
