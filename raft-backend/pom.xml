@@ -165,7 +165,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- the tests mostly wait for elections and lease expiry -->
-          <forkCount>4</forkCount>
+          <forkCount>3</forkCount>
           <!-- the longest tests, those of the package cluster, must not start last -->
           <runOrder>alphabetical</runOrder>
         </configuration>
