@@ -204,6 +204,7 @@ class SettingsLoaderTest extends LoaderFixture {
         values.put("caches.default.partitioned", "true");
         values.put("serialization.single-node", "reject");
         values.put("serialization.max-depth", "200");
+        values.putAll(Map.of("shard.name", "b", "shard.home", "h:7800"));
         values.put("caches.default.marshaller", "json");
         values.putAll(Map.of("members.file", "none", "lost-majority", "wait"));
         values.putAll(Map.of(
@@ -393,7 +394,7 @@ class SettingsLoaderTest extends LoaderFixture {
                         "caches.default.max-entries = 10000  (default)",
                         "caches.default.statistics = not set  (default)",
                         "caches.users.max-entries = unlimited  (" + path + ":4)")
-                .hasSize(62);
+                .hasSize(64);
     }
 
     @Test
