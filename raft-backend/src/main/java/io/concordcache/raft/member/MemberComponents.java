@@ -347,6 +347,9 @@ final class MemberComponents {
     }
 
     private ShardGroup shardGroup() {
+        if (cluster == null) {
+            return ShardGroup.UNKNOWN; // a single node has no address, and cannot be a shard
+        }
         ClusterId id = identity == null ? ClusterId.NONE : identity.clusterId();
         int durability = switch (settings.durability()) {
             case MEMORY -> 0;
