@@ -253,6 +253,7 @@ class ShardAccessIT {
                 new ShardCommand.Fence(1, 1, 1),
                 new ShardCommand.Leave(1),
                 new RecoveryStep.Suspend(),
+                new ShardCommand.Trim(partition),
                 new ShardCommand.Define(1, new CacheInfo(partition, CacheDefinition.named("pages")), 1, 1),
                 new ShardCommand.Freeze(1, partition, 1, SlotSet.ALL, 1, 1),
                 new ShardCommand.Import(1, partition, 0, SlotSet.ALL, 0, new SlotChunk(List.of(), List.of())),
@@ -275,7 +276,7 @@ class ShardAccessIT {
                     "'admin' on cache 'pages'", () -> shard.store().execute(new Command.DestroyCache(partition)));
         }
         assertForbidden("all caches (*)", () -> new ShardAdmin(owner).remove("east"));
-        assertAudited("CN=owner", "set the shards to home, east (leaving", "failed");
+        assertAudited("CN=owner", "remove shard east", "failed");
     }
 
     @Test
