@@ -43,9 +43,10 @@ class WorkloadRunnerTest {
     @Test
     void eachKeyIsReadBeforeOneIsReadAgain() throws Exception {
         assertThat(run(OperationType.GET_NEXT, 1).operations()).isEqualTo(seen.gets.size());
-        WorkloadResult unused = run(OperationType.GET_NEXT, 1); // continues where the previous run stopped
         int each = KEYS - OperationType.UNREAD;
-        assertThat(seen.gets).hasSizeGreaterThan(each);
+        do {
+            WorkloadResult unused = run(OperationType.GET_NEXT, 1); // continues where the previous run stopped
+        } while (seen.gets.size() <= each);
         assertThat(new HashSet<>(seen.gets.subList(0, each))).hasSize(each);
     }
 
@@ -56,7 +57,7 @@ class WorkloadRunnerTest {
         assertThat(done.latencies().getTotalCount()).isEqualTo(seen.puts.size());
         assertThat(seen.gets)
                 .isNotEmpty()
-                .hasSizeLessThan(seen.puts.size())
+                .hasSize((seen.puts.size() + 49) / 50)
                 .allMatch(key -> key.compareTo(WorkloadRunner.key(KEYS - OperationType.UNREAD)) < 0);
         assertThat(seen.puts).allMatch(key -> key.compareTo(WorkloadRunner.key(KEYS - OperationType.UNREAD)) >= 0);
         assertThat(Collections.disjoint(seen.gets, seen.puts)).isTrue();
