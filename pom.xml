@@ -864,8 +864,6 @@
                   <exclude>io.concordcache.raft.store.CacheStore#exportSlots(long,long,io.concordcache.raft.core.Bytes)</exclude>
                   <exclude>io.concordcache.raft.store.CacheStore#shardState()</exclude>
                   <exclude>io.concordcache.raft.store.CacheStore#slotsByShard(long)</exclude>
-                  <!-- new; japicmp mistakes it for a package-private method of 0.3.0 with another return type -->
-                  <exclude>io.concordcache.hibernate.ConcordRegionFactory#store()</exclude>
                 </excludes>
                 <!-- The old jar is loaded with the new sibling modules, whose internal classes may have moved. -->
                 <ignoreMissingClassesByRegularExpressions>
