@@ -206,6 +206,7 @@ class StartScriptTest {
         runFirst();
         run();
         awaitArchives(home.resolve("cache"), count);
+        await().until(() -> wanted() == 0); // the script removes the marker last
     }
 
     @Test
