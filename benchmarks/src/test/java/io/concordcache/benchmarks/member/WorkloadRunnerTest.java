@@ -45,7 +45,9 @@ class WorkloadRunnerTest {
         assertThat(run(OperationType.GET_NEXT, 1).operations()).isEqualTo(seen.gets.size());
         int each = KEYS - OperationType.UNREAD;
         do {
+            int before = seen.gets.size();
             WorkloadResult unused = run(OperationType.GET_NEXT, 1); // continues where the previous run stopped
+            assertThat(seen.gets).hasSizeGreaterThan(before);
         } while (seen.gets.size() <= each);
         assertThat(new HashSet<>(seen.gets.subList(0, each))).hasSize(each);
     }
