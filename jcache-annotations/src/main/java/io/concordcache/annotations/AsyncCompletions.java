@@ -39,12 +39,37 @@ final class AsyncCompletions implements AutoCloseable {
                     .thenApply(value -> value); // cancelling the whenComplete stage itself would skip the action
             return declared.isInstance(after) ? after : after.toCompletableFuture();
         }
-        PolledFuture<?> watched = new PolledFuture<>((Future<?>) result, action);
-        if (watched.isDone()) {
-            return watched;
+        Future<?> future = (Future<?>) result;
+        if (isValueHolder(future)) {
+            action.accept(valueOf(future), null);
+            return future;
         }
-        watch(watched, MIN_POLL_MILLIS);
+        PolledFuture<?> watched = new PolledFuture<>(future, action);
+        if (!watched.isDone()) {
+            watch(watched, MIN_POLL_MILLIS);
+        }
         return watched;
+    }
+
+    /** Recognizes EJB's {@code AsyncResult}, which passes a value to the container and supports only {@code get()}. */
+    private static boolean isValueHolder(Future<?> future) {
+        try {
+            var unused = future.isDone();
+            return false;
+        } catch (IllegalStateException e) {
+            return true;
+        }
+    }
+
+    private static @Nullable Object valueOf(Future<?> holder) {
+        try {
+            return holder.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CompletionException(e);
+        } catch (ExecutionException e) {
+            throw new CompletionException(unwrapped(e));
+        }
     }
 
     static @Nullable Throwable unwrapped(@Nullable Throwable failure) {
@@ -112,8 +137,8 @@ final class AsyncCompletions implements AutoCloseable {
                 action.accept(future.get(), null);
                 acted.complete(null);
             } catch (ExecutionException | CancellationException e) {
-                acted.complete(null);
                 failed(e);
+                acted.complete(null);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 started.set(false);
@@ -156,22 +181,26 @@ final class AsyncCompletions implements AutoCloseable {
         @Override
         public T get() throws InterruptedException, ExecutionException {
             try {
-                T value = future.get();
-                act();
-                var unused = acted.get();
-                return value;
-            } finally {
-                act();
+                var unused = future.get();
+            } catch (ExecutionException | CancellationException e) {
+                // thrown again after the action
             }
+            act();
+            var unused = acted.get();
+            return future.get();
         }
 
         @Override
         public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
             long end = System.nanoTime() + unit.toNanos(timeout);
-            T value = future.get(timeout, unit);
+            try {
+                var unused = future.get(timeout, unit);
+            } catch (ExecutionException | CancellationException e) {
+                // thrown again after the action
+            }
             act();
             var unused = acted.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
-            return value;
+            return future.get();
         }
     }
 }

@@ -69,4 +69,10 @@ public class CacheAnnotationsExtension implements Extension {
             throw new DeploymentException(String.join(System.lineSeparator(), problems));
         }
     }
+
+    void findTransactions(@Observes AfterDeploymentValidation event) {
+        if (BeanClasses.hasJta()) {
+            JtaTransactions.lookUpAtDeployment();
+        }
+    }
 }

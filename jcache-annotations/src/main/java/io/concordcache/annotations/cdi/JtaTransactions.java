@@ -14,33 +14,55 @@ import org.jspecify.annotations.Nullable;
 final class JtaTransactions implements Transactions {
     private static final String JNDI_NAME = "java:comp/TransactionSynchronizationRegistry";
 
-    private final TransactionSynchronizationRegistry registry;
+    /** The server's registry, for a first transaction on a thread that cannot look it up. */
+    private static volatile @Nullable TransactionSynchronizationRegistry foundAtDeployment;
 
-    private JtaTransactions(TransactionSynchronizationRegistry registry) {
-        this.registry = registry;
+    private volatile @Nullable TransactionSynchronizationRegistry found;
+
+    private JtaTransactions(@Nullable TransactionSynchronizationRegistry found) {
+        this.found = found;
     }
 
-    /**
-     * Looks up the synchronization registry as a bean, then in JNDI. Returns {@link Transactions#NONE} if neither has
-     * one.
-     */
-    @SuppressWarnings("BanJNDI") // a constant name, which the container resolves locally
+    /** Uses the synchronization registry that is a bean, or else that in JNDI. Without one, there are no transactions. */
     static Transactions find(Instance<Object> beans) {
-        Instance<TransactionSynchronizationRegistry> found = beans.select(TransactionSynchronizationRegistry.class);
-        if (!found.isUnsatisfied()) {
-            return new JtaTransactions(found.iterator().next());
-        }
+        Instance<TransactionSynchronizationRegistry> bean = beans.select(TransactionSynchronizationRegistry.class);
+        return new JtaTransactions(
+                bean.isUnsatisfied() ? foundAtDeployment : bean.iterator().next());
+    }
+
+    static void lookUpAtDeployment() {
+        foundAtDeployment = lookUp();
+    }
+
+    @SuppressWarnings("BanJNDI") // a constant name, which the container resolves locally
+    private static @Nullable TransactionSynchronizationRegistry lookUp() {
         try {
             return InitialContext.<Object>doLookup(JNDI_NAME) instanceof TransactionSynchronizationRegistry registry
-                    ? new JtaTransactions(registry)
-                    : NONE;
-        } catch (NamingException e) {
-            return NONE;
+                    ? registry
+                    : null;
+        } catch (NamingException | RuntimeException e) {
+            return null;
         }
+    }
+
+    /** Repeats a failed lookup, because a server may resolve {@code java:comp} only on the threads that it manages. */
+    private @Nullable TransactionSynchronizationRegistry registry() {
+        TransactionSynchronizationRegistry registry = found;
+        if (registry == null) {
+            registry = lookUp();
+            if (registry != null) {
+                found = registry;
+            }
+        }
+        return registry;
     }
 
     @Override
     public @Nullable Object current() {
+        TransactionSynchronizationRegistry registry = registry();
+        if (registry == null) {
+            return null;
+        }
         int status = registry.getTransactionStatus();
         return status == Status.STATUS_NO_TRANSACTION || status == Status.STATUS_COMMITTED
                 ? null
@@ -58,6 +80,10 @@ final class JtaTransactions implements Transactions {
     }
 
     private boolean register(Runnable before, Consumer<Boolean> after) {
+        TransactionSynchronizationRegistry registry = registry();
+        if (registry == null) {
+            return false;
+        }
         try {
             registry.registerInterposedSynchronization(new Synchronization() {
 
