@@ -254,6 +254,7 @@
     <logback.version>1.5.18</logback.version>
     <lz4.version>1.14.0</lz4.version>
     <micrometer.version>1.17.2</micrometer.version>
+    <microprofile-config.version>3.1</microprofile-config.version>
     <microprofile-health.version>4.0.1</microprofile-health.version>
     <jakarta-transaction.version>2.0.1</jakarta-transaction.version>
     <narayana.version>7.3.3.Final</narayana.version>
@@ -279,6 +280,7 @@
     <!-- the version that this Spring Boot manages -->
     <spring-boot.hibernate.version>7.4.15.Final</spring-boot.hibernate.version>
     <spring-boot.micrometer.version>1.18.0</spring-boot.micrometer.version>
+    <smallrye-config.version>3.16.0</smallrye-config.version>
     <tomcat.version>11.0.22</tomcat.version>
     <weld.version>6.0.3.Final</weld.version>
     <wildfly.version>39.0.1.Final</wildfly.version>
@@ -915,6 +917,7 @@
     <profile>
       <id>frameworks</id>
       <modules>
+        <module>tests/quarkus</module>
         <module>examples/quarkus</module>
         <module>examples/jakarta</module>
       </modules>

@@ -58,6 +58,19 @@
       <version>${jackson2.version}</version>
       <optional>true</optional>
     </dependency>
+    <!-- A source of settings, if the application has it. -->
+    <dependency>
+      <groupId>org.eclipse.microprofile.config</groupId>
+      <artifactId>microprofile-config-api</artifactId>
+      <version>${microprofile-config.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.smallrye.config</groupId>
+      <artifactId>smallrye-config-core</artifactId>
+      <version>${smallrye-config.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Only for caches with the setting compression; the application provides the library. -->
     <dependency>
       <groupId>at.yawk.lz4</groupId>

@@ -1,9 +1,11 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.event.InsertRefreshListener;
 import io.concordcache.hibernate.event.NaturalIdDeleteListener;
 import io.concordcache.raft.log.Log;
+import java.util.Map;
 import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
 import org.hibernate.boot.Metadata;
@@ -35,7 +37,7 @@ public final class ConcordIntegrator implements Integrator {
         ServiceRegistryImplementor services = sessionFactory.getServiceRegistry();
         ConcordRegionFactory regions = ConcordRegionFactory.of(sessionFactory);
         if (regions == null) {
-            warnIfReplaced(services, sessionFactory.getSessionFactoryOptions());
+            reportIfInactive(services, sessionFactory.getSessionFactoryOptions());
             return;
         }
         regions.integrate(metadata, sessionFactory);
@@ -55,14 +57,32 @@ public final class ConcordIntegrator implements Integrator {
     }
 
     /** An application server may replace the configured region factory with its own. */
-    private static void warnIfReplaced(ServiceRegistry services, SessionFactoryOptions options) {
-        boolean isConfigured = services.requireService(ConfigurationService.class).getSettings().keySet().stream()
-                .anyMatch(key -> key.startsWith(RegionSettings.PREFIX));
-        if (isConfigured && options.isSecondLevelCacheEnabled()) {
+    private static void reportIfInactive(ServiceRegistry services, SessionFactoryOptions options) {
+        Map<String, Object> settings =
+                services.requireService(ConfigurationService.class).getSettings();
+        MicroProfileSettings config = MicroProfileSettings.of(settings);
+        if (!options.isSecondLevelCacheEnabled()) {
+            if (config.isRequired()) {
+                throw config.notActive(
+                        "has disabled it",
+                        "Enable it (Quarkus: second-level-caching-enabled; else hibernate.cache.use_second_level_cache)");
+            }
+            return;
+        }
+        String active = services.requireService(RegionFactory.class).getClass().getName();
+        String remedy = active.contains(".quarkus.")
+                ? "Set concord.hibernate.enabled=true in application.properties"
+                : "Set hibernate.cache.region.factory_class=concord, and on WildFly also wildfly.jpa.regionfactory=false";
+        if (config.isRequired()) {
+            throw config.notActive("uses " + active, remedy);
+        }
+        if (!config.defaults().isEmpty()
+                || settings.keySet().stream().anyMatch(key -> key.startsWith(RegionSettings.PREFIX))) {
             LOG.warn(
-                    "The settings {}* have no effect, because the second-level cache is {}. Set hibernate.cache.region.factory_class=concord, and on WildFly also wildfly.jpa.regionfactory=false",
+                    "The settings {}* have no effect, because the second-level cache is {}. {}",
                     RegionSettings.PREFIX,
-                    services.requireService(RegionFactory.class).getClass().getName());
+                    active,
+                    remedy);
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
 import org.hibernate.boot.Metadata;
@@ -47,6 +48,8 @@ import org.slf4j.Logger;
  * that read, provided that all writes to the database go through Hibernate.
  */
 public final class ConcordRegionFactory implements RegionFactory, ServiceRegistryAwareService, StoreHolder {
+    static final String REFERENCE_ENTRIES = "hibernate.cache.use_reference_entries";
+
     private static final Logger LOG = Log.of(ConcordRegionFactory.class);
     private static final long serialVersionUID = 1;
 
@@ -54,6 +57,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
     private static final Map<SessionFactoryOptions, WeakReference<ConcordRegionFactory>> STARTED =
             Collections.synchronizedMap(new WeakHashMap<>());
 
+    private final transient UnaryOperator<Map<String, Object>> propertyMapper;
     private final transient Map<SessionFactoryOptions, SessionFactoryCache> caches = new ConcurrentHashMap<>();
 
     /** Serves the calls that name no session factory. Those of one registry have the same settings and store. */
@@ -62,7 +66,14 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
     private transient volatile boolean wasSchemaReset;
 
     /** Called by Hibernate. */
-    public ConcordRegionFactory() {}
+    public ConcordRegionFactory() {
+        this(UnaryOperator.identity());
+    }
+
+    /** @param propertyMapper derives the effective properties from those of the session factory */
+    ConcordRegionFactory(UnaryOperator<Map<String, Object>> propertyMapper) {
+        this.propertyMapper = propertyMapper;
+    }
 
     /** Called by Hibernate before {@link #start}. Makes the registry's services report their writes to the cache. */
     @Override
@@ -105,12 +116,12 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
      */
     @Override
     public void start(SessionFactoryOptions options, Map<String, Object> configValues) {
-        if (Boolean.parseBoolean(String.valueOf(configValues.get("hibernate.cache.use_reference_entries")))) {
+        Map<String, Object> properties = propertyMapper.apply(configValues);
+        if (Boolean.parseBoolean(String.valueOf(properties.get(REFERENCE_ENTRIES)))) {
             throw new CacheException(
-                    "hibernate.cache.use_reference_entries caches instances, which cannot be shared between"
-                            + " nodes; set it to false");
+                    REFERENCE_ENTRIES + " caches instances, which cannot be shared between nodes; set it to false");
         }
-        RegionSettings settings = RegionSettings.of(configValues);
+        RegionSettings settings = RegionSettings.of(properties);
         if (settings.onUnavailable() == LockFailurePolicy.OUTBOX && options.isMultiTenancyEnabled()) {
             throw new CacheException(
                     RegionSettings.PREFIX

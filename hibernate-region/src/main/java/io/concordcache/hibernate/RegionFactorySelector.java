@@ -1,6 +1,7 @@
 package io.concordcache.hibernate;
 
 import io.concordcache.hibernate.config.ApplicationProperties;
+import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +17,7 @@ import org.hibernate.service.spi.ServiceContributor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an application's existing second-level cache in use when Concord is added to its class path. Hibernate picks a
+ * Selects Concord if the application requests it, and otherwise keeps its existing second-level cache in use when Concord is added to its class path. Hibernate picks a
  * region factory automatically, and {@code hibernate-jcache} a JCache provider, only if there is exactly one. This
  * class therefore restores the choice that would be made without Concord. Loaded by {@code ServiceLoader}.
  */
@@ -43,6 +44,17 @@ public final class RegionFactorySelector implements ServiceContributor {
     @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
     public void contribute(StandardServiceRegistryBuilder builder) {
         Map<String, Object> settings = builder.getSettings();
+        MicroProfileSettings config = MicroProfileSettings.of(settings);
+        config.defaults().forEach(settings::putIfAbsent);
+        if (QuarkusBootstrap.isQuarkus(builder)) {
+            if ((config.isRequired() || namesStore(settings) || namesConcord(settings)) && !disablesCache(settings)) {
+                QuarkusBootstrap.install(builder);
+            }
+            return;
+        }
+        if (config.isRequired()) {
+            settings.putIfAbsent(FACTORY, ConcordRegionFactory.class.getName());
+        }
         ServiceRegistry services = builder.getBootstrapServiceRegistry();
         StrategySelector strategies = services.requireService(StrategySelector.class);
         // Another builder on the same bootstrap registry may have unregistered the names.
@@ -77,16 +89,25 @@ public final class RegionFactorySelector implements ServiceContributor {
 
     /** Returns whether the session factory names no store, has no other cache, and has not disabled caching. */
     private static boolean lacksStore(Map<String, Object> settings, ServiceRegistry services) {
-        if (namesStore(settings) || "false".equalsIgnoreCase(String.valueOf(settings.get(SECOND_LEVEL_CACHE)))) {
+        if (namesStore(settings) || disablesCache(settings)) {
             return false;
         }
-        Object named = settings.get(FACTORY);
-        if (named != null) {
-            return List.of("concord", ConcordRegionFactory.class.getName(), ConcordRegionFactory.class)
-                    .contains(named);
+        if (settings.get(FACTORY) != null) {
+            return namesConcord(settings);
         }
         String selected = select(settings, services);
         return selected == null || selected.equals(NO_CACHE);
+    }
+
+    private static boolean disablesCache(Map<String, Object> settings) {
+        return "false".equalsIgnoreCase(String.valueOf(settings.get(SECOND_LEVEL_CACHE)));
+    }
+
+    private static boolean namesConcord(Map<String, Object> settings) {
+        Object named = settings.get(FACTORY);
+        return named != null
+                && List.of("concord", ConcordRegionFactory.class.getName(), ConcordRegionFactory.class)
+                        .contains(named);
     }
 
     private static boolean namesStore(Map<String, Object> settings) {

@@ -142,12 +142,16 @@ final class DelayedPutFixture implements AutoCloseable {
     }
 
     /** Hibernate's stock regions on maps that all nodes share. */
-    private static final class StockFactory extends RegionFactoryTemplate {
+    static final class StockFactory extends RegionFactoryTemplate {
         private static final long serialVersionUID = 1;
 
         private final transient Map<String, Map<Object, Object>> shared;
         private final transient Gate gate;
         private final long aheadMillis;
+
+        StockFactory() {
+            this(new ConcurrentHashMap<>(), new Gate(), 0);
+        }
 
         StockFactory(Map<String, Map<Object, Object>> shared, Gate gate, long aheadMillis) {
             this.shared = shared;

@@ -151,7 +151,9 @@ public final class ConcordCachingProvider implements CachingProvider {
     private ConcordCacheManager startManager(URI uri, ClassLoader loader, Properties properties) {
         ConcordSettings settings;
         try {
-            settings = SettingsLoader.ofThisProcess().load(uri, loader, properties);
+            settings = SettingsLoader.ofThisProcess()
+                    .withMicroProfileConfig(loader)
+                    .load(uri, loader, properties);
         } catch (ConfigurationException e) {
             throw new CacheException(e.getMessage(), e);
         }

@@ -117,7 +117,7 @@ public record RegionSettings(
     private static final String TIME_TO_LIVE = "time-to-live";
     private static final String MAX_ENTRIES = "max-entries";
     private static final String NEAR_CACHE = "near-cache-max-entries";
-    private static final List<String> GLOBAL = List.of(
+    static final List<String> GLOBAL = List.of(
             URI_KEY,
             STORE,
             MISSING_REGION,
@@ -131,7 +131,7 @@ public record RegionSettings(
             TRANSACTIONAL,
             FILTER,
             ALLOW);
-    private static final List<String> PER_REGION = List.of(TIME_TO_LIVE, MAX_ENTRIES, NEAR_CACHE);
+    static final List<String> PER_REGION = List.of(TIME_TO_LIVE, MAX_ENTRIES, NEAR_CACHE);
 
     private static final long DEFAULT_ENTRIES = 10_000;
     private static final Duration SHORTEST_LOCK = Duration.ofSeconds(1);
@@ -276,7 +276,7 @@ public record RegionSettings(
         };
     }
 
-    private static List<String> list(String text) {
+    static List<String> list(String text) {
         return Arrays.stream(text.split(","))
                 .map(String::strip)
                 .filter(each -> !each.isEmpty())

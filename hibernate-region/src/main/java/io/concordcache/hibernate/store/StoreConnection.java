@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.store;
 
 import io.concordcache.hibernate.config.LockFailurePolicy;
+import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.hibernate.config.RegionConfiguration;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.config.ConcordSettings;
@@ -120,7 +121,9 @@ public final class StoreConnection implements AutoCloseable {
         }
         try {
             ClassLoader loader = StoreConnection.class.getClassLoader();
-            ConcordSettings ofUri = SettingsLoader.ofThisProcess().load(settings.uri(), loader, null);
+            ConcordSettings ofUri = SettingsLoader.ofThisProcess()
+                    .withMicroProfileConfig(MicroProfileSettings.applicationClassLoader())
+                    .load(settings.uri(), loader, null);
             // Two session factories may use different databases, so they share a store only if they name it.
             Object owner = settings.hasExplicitUri() || !NodeRegistry.canBePrivate(ofUri.node()) ? null : new Object();
             NodeRegistry.Node node = owner == null

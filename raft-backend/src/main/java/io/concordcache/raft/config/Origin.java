@@ -24,6 +24,8 @@ public record Origin(Source source, String detail, boolean isNewlyEffective) {
         ENVIRONMENT,
         /** A system property of this JVM. */
         SYSTEM_PROPERTY,
+        /** The application's MicroProfile Config, which includes the two sources above. */
+        MICROPROFILE,
         /** The {@code Properties} passed with the URI. */
         PROPERTIES,
         /** An option of the command line. */
@@ -62,6 +64,7 @@ public record Origin(Source source, String detail, boolean isNewlyEffective) {
             case URI -> "URI";
             case ENVIRONMENT -> "environment " + MessageText.shorten(detail);
             case SYSTEM_PROPERTY -> "system property " + MessageText.shorten(detail);
+            case MICROPROFILE -> "MicroProfile Config " + MessageText.line(detail);
             case PROPERTIES -> "properties " + MessageText.shorten(detail);
             case OPTION -> "option " + MessageText.shorten(detail);
         };

@@ -52,7 +52,8 @@ final class SettingsAssembler {
      * The sources that may hold a secret. URIs and files get logged and copied, and process arguments are visible to
      * all users.
      */
-    private static final Set<Origin.Source> PRIVATE = Set.of(Origin.Source.ENVIRONMENT, Origin.Source.PROPERTIES);
+    private static final Set<Origin.Source> PRIVATE =
+            Set.of(Origin.Source.ENVIRONMENT, Origin.Source.MICROPROFILE, Origin.Source.PROPERTIES);
 
     private final Map<String, RawValue> byKey;
 

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 
 /**
  * Loads the configuration of a cache manager. The sources, in increasing precedence, are: defaults, the file, the URI's
- * query, {@code CONCORD_…} environment variables, {@code concord.…} system properties, and the {@code Properties}
+ * query, {@code CONCORD_…} environment variables, {@code concord.…} system properties, MicroProfile Config, and the {@code Properties}
  * passed with the URI. Every value is validated, even if it is overridden. A file is read only if the URI names it.
  *
  * <p>Immutable and thread-safe.
@@ -47,12 +47,15 @@ public final class SettingsLoader {
     /** Shorter keys resemble too many unrelated property names to be checked for typos. */
     private static final int SHORTEST_MISTYPED = 8;
 
+    private static final String REGION_FACTORY = "io/concordcache/hibernate/ConcordRegionFactory.class";
+
     private static final Pattern SERVICE_PORT_VARIABLE = Pattern.compile("CONCORD_(.*_)?PORT");
     private static final Pattern SERVICE_PORT_VALUE = Pattern.compile("(tcp|udp|sctp)://.*");
 
     private final Map<String, String> environment;
     private final Map<String, String> systemProperties;
     private final FileSystem fileSystem;
+    private final Map<String, MicroProfileConfig.Property> microProfile;
 
     /**
      * Reads the two given maps in place of the process's own.
@@ -66,6 +69,15 @@ public final class SettingsLoader {
 
     /** Reads the configuration file from the given file system. */
     SettingsLoader(Map<String, String> environment, Map<String, String> systemProperties, FileSystem fileSystem) {
+        this(environment, systemProperties, fileSystem, Map.of());
+    }
+
+    private SettingsLoader(
+            Map<String, String> environment,
+            Map<String, String> systemProperties,
+            FileSystem fileSystem,
+            Map<String, MicroProfileConfig.Property> microProfile) {
+        this.microProfile = microProfile;
         this.fileSystem = fileSystem;
         this.environment = Map.copyOf(environment);
         this.systemProperties = Map.copyOf(systemProperties);
@@ -80,6 +92,42 @@ public final class SettingsLoader {
             Optional.ofNullable(properties.getProperty(name)).ifPresent(value -> copy.put(name, value));
         }
         return new SettingsLoader(System.getenv(), copy);
+    }
+
+    /**
+     * Returns a loader that also applies an application's MicroProfile Config, if it has one, to the default URI.
+     *
+     * @throws ConfigurationException as {@link MicroProfileConfig#read}
+     */
+    public SettingsLoader withMicroProfileConfig(ClassLoader application) {
+        Map<String, String> variables = new TreeMap<>(environment);
+        Map<String, String> system = new TreeMap<>(systemProperties);
+        Map<String, MicroProfileConfig.Property> settings = new TreeMap<>();
+        Map<String, String> keys = keysByVariable();
+        MicroProfileConfig.read(application, SettingTable.PROPERTY_PREFIX, keys.values())
+                .forEach((key, property) -> {
+                    String variable = MicroProfileConfig.variable(property.name());
+                    if (key.startsWith("hibernate.")) { // read by the region factory
+                        if (key.equals("hibernate.enabled")
+                                && Boolean.parseBoolean(property.value().strip())
+                                && application.getResource(REGION_FACTORY) == null) {
+                            throw new ConfigurationException(property.name() + " (" + property.origin()
+                                    + ") needs the dependency concord-hibernate-region");
+                        }
+                        variables.remove(variable);
+                        system.remove(property.name());
+                        return;
+                    }
+                    if (SettingTable.find(key) != null && !keys.containsKey(variable)) {
+                        variables.remove(variable); // only MicroProfile Config can tell which cache it names
+                    }
+                    // Variables and system properties have their own rules for expansion, secrets and unknown names.
+                    if (!property.raw().equals(variables.get(variable))
+                            && !property.raw().equals(system.get(property.name()))) {
+                        settings.put(key, property);
+                    }
+                });
+        return new SettingsLoader(variables, system, fileSystem, settings);
     }
 
     /**
@@ -107,6 +155,7 @@ public final class SettingsLoader {
         all.addAll(target.query());
         all.addAll(fromEnvironment());
         all.addAll(fromSystemProperties());
+        all.addAll(fromMicroProfile(uri == null ? DEFAULT_URI : uri));
         all.addAll(fromProperties(properties == null ? new Properties() : properties));
 
         Map<String, RawValue> byKey = new LinkedHashMap<>();
@@ -260,6 +309,35 @@ public final class SettingsLoader {
         new TreeMap<>(systemProperties).forEach((name, text) -> {
             if (name.startsWith(SettingTable.PROPERTY_PREFIX)) {
                 values.add(fromProperty(name, text, Origin.systemProperty(name)));
+            }
+        });
+        return values;
+    }
+
+    /** An application may have properties of its own under the prefix, from which it builds a URI. */
+    private List<RawValue> fromMicroProfile(URI uri) {
+        if (!uri.equals(DEFAULT_URI)) {
+            List<String> ignored = microProfile.keySet().stream()
+                    .filter(key -> SettingTable.find(key) != null)
+                    .toList();
+            if (!ignored.isEmpty()) {
+                LOG.warn(
+                        "MicroProfile Config applies only to the default URI, so {} ignores {}",
+                        MessageText.shorten(uri.toString()),
+                        String.join(", ", ignored));
+            }
+            return List.of();
+        }
+        List<RawValue> values = new ArrayList<>();
+        microProfile.forEach((key, property) -> {
+            if (SettingTable.find(key) != null
+                    || SpellingSuggester.suggest(key, candidates(key)).isPresent()) {
+                values.add(fromProperty(SettingTable.PROPERTY_PREFIX + key, property.value(), property.origin()));
+            } else {
+                LOG.warn(
+                        "{} ({}) is not a setting and is ignored",
+                        MessageText.quote(property.name()),
+                        property.origin());
             }
         });
         return values;

@@ -68,6 +68,14 @@ class SettingsMatrixTest {
                         applications,
                         cell -> application(LOCAL, NONE, property(cell), cell.others())),
                 column("properties", applications, cell -> application(LOCAL, NONE, NONE, all(cell))),
+                column("MicroProfile Config", applications, cell -> microProfile(property(cell), NONE, cell)),
+                column(
+                        "MicroProfile Config: variable over file",
+                        applications,
+                        cell -> microProfile(
+                                Map.of("concord." + cell.key(), cell.overridden()),
+                                Map.of(MicroProfileConfig.variable("concord." + cell.key()), cell.value()),
+                                cell)),
                 column(
                         "server: file",
                         servers,
@@ -132,6 +140,14 @@ class SettingsMatrixTest {
             String uri, Map<String, String> variables, Map<String, String> system, Map<String, String> properties) {
         return ConsumedSettings.of(new SettingsLoader(variables, system)
                 .load(URI.create(uri), LoaderFixture.LOADER, SettingsMatrix.properties(properties)));
+    }
+
+    private static ConsumedSettings microProfile(Map<String, String> file, Map<String, String> variables, Cell cell) {
+        try (MicroProfileApplication application = new MicroProfileApplication(file, variables, NONE)) {
+            return ConsumedSettings.of(new SettingsLoader(variables, NONE)
+                    .withMicroProfileConfig(application)
+                    .load(null, application, SettingsMatrix.properties(cell.others())));
+        }
     }
 
     private static ConsumedSettings server(

@@ -19,7 +19,8 @@ final class SettingsReference {
             4. environment variables `CONCORD_…`: the key in upper case, with `_` for `.` and `-`. They cannot name a \
             cache or a pattern, only `CONCORD_CACHES_DEFAULT_…`;
             5. system properties `concord.…`: the key with this prefix;
-            6. the `Properties` passed to `getCacheManager(uri, classLoader, properties)`: the key with or without \
+            6. the application's [MicroProfile Config](#microprofile-config), for the default URI;
+            7. the `Properties` passed to `getCacheManager(uri, classLoader, properties)`: the key with or without \
             the prefix `concord.`. Unrelated properties are ignored.
 
             Every value is validated, even if it is overridden. An unknown key, a key given twice in one source and \
@@ -28,6 +29,18 @@ final class SettingsReference {
             `CONCORD_CONFIG`, `CONCORD_JAVA_OPTS`, `CONCORD_HOME` and `CONCORD_VERSION`.
 
             `manager.unwrap(ConcordCacheManager.class).describeSettings()` returns the effective values with their origins.
+
+            ## MicroProfile Config
+
+            In Quarkus and Jakarta EE servers, each setting is also a property with the prefix `concord.` in \
+            `application.properties`, `microprofile-config.properties` or any other config source. Profiles, \
+            expressions, indexed lists and quoted cache names work. A variable can override the setting of a named \
+            cache that another source defines.
+
+            The properties configure the default cache manager, and a second-level cache without a URI. Other URIs \
+            ignore them, with a warning. A misspelled setting is an error; other unknown properties cause a warning, \
+            because they may be the application's own. [`concord.hibernate.*`](hibernate.md#settings) configures the \
+            second-level cache.
 
             ## Node roles
 

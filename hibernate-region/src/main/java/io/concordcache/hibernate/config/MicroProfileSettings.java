@@ -1,0 +1,72 @@
+package io.concordcache.hibernate.config;
+
+import io.concordcache.raft.config.ConfigurationException;
+import io.concordcache.raft.config.MicroProfileConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.hibernate.cache.CacheException;
+
+/**
+ * What {@code concord.hibernate.*} in MicroProfile Config says about one persistence unit.
+ *
+ * @param unit the name of the persistence unit
+ * @param isRequired whether Concord must be its second-level cache
+ * @param defaults {@code hibernate.cache.concord.*} properties, which the unit's own override
+ */
+public record MicroProfileSettings(String unit, boolean isRequired, Map<String, String> defaults) {
+    private static final String PREFIX = "concord.hibernate.";
+    private static final String ENABLED = "enabled";
+    private static final String EXCLUDED_UNITS = "excluded-units";
+
+    /**
+     * Reads the configuration of the current thread's application.
+     *
+     * @param properties the Hibernate properties of the unit
+     * @throws CacheException if the configuration cannot be read, or {@code enabled} is not a boolean
+     */
+    public static MicroProfileSettings of(Map<String, Object> properties) {
+        List<String> known = new ArrayList<>(List.of(ENABLED, EXCLUDED_UNITS));
+        known.addAll(RegionSettings.GLOBAL);
+        known.addAll(RegionSettings.PER_REGION);
+        Map<String, String> values = new TreeMap<>();
+        try {
+            MicroProfileConfig.read(applicationClassLoader(), PREFIX, known)
+                    .forEach((key, property) -> values.put(key, property.value().strip()));
+        } catch (ConfigurationException e) {
+            throw new CacheException(e.getMessage(), e);
+        }
+        String unit = Objects.toString(properties.get("hibernate.persistenceUnitName"), "<default>");
+        String enabled = values.remove(ENABLED);
+        List<String> excluded = RegionSettings.list(Objects.toString(values.remove(EXCLUDED_UNITS), ""));
+        if (excluded.contains(unit) || (enabled != null && !parseEnabled(enabled))) {
+            return new MicroProfileSettings(unit, false, Map.of());
+        }
+        Map<String, String> defaults = new TreeMap<>();
+        values.forEach((key, value) -> defaults.put(RegionSettings.PREFIX + key, value));
+        return new MicroProfileSettings(unit, enabled != null, defaults);
+    }
+
+    private static boolean parseEnabled(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw new CacheException(PREFIX + ENABLED + " is '" + text + "'; expected true or false");
+        };
+    }
+
+    /** Returns the class loader that identifies the current thread's application. */
+    public static ClassLoader applicationClassLoader() {
+        return Objects.requireNonNullElse(
+                Thread.currentThread().getContextClassLoader(), MicroProfileSettings.class.getClassLoader());
+    }
+
+    /** Returns the error for a unit that cannot use Concord. */
+    public CacheException notActive(String cause, String remedy) {
+        return new CacheException("Concord was requested as the second-level cache, but persistence unit '" + unit
+                + "' " + cause + ". " + remedy + ", or list the unit in " + PREFIX + EXCLUDED_UNITS);
+    }
+}
