@@ -144,8 +144,6 @@
             <javax.cache.Cache.Entry>io.concordcache.jcache.ConcordEntry</javax.cache.Cache.Entry>
             <!-- the TCK's value classes, stored in caches that declare no types -->
             <concord.serialization.allow>domain.**,org.jsr107.tck.**</concord.serialization.allow>
-            <!-- the annotated beans of the TCK use caches that the TCK never creates -->
-            <jcache.annotations.create-caches>all</jcache.annotations.create-caches>
           </systemPropertyVariables>
         </configuration>
         <executions>

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * {@code jcache.annotations.}. Immutable.
  *
  * @param createCaches which missing caches are created on first use: property {@code create-caches}, {@code generated},
- *     {@code all} or {@code none}; default {@code generated}
+ *     {@code all} or {@code none}; default {@code all}
  * @param statistics whether per-method statistics are published as MXBeans in the domain
  *     {@code io.concordcache.annotations}: property {@code statistics}, {@code true} or {@code false}; default
  *     {@code false}
@@ -36,7 +36,7 @@ public record AnnotationSettings(
     private static final String ON_UNAVAILABLE = PREFIX + "on-unavailable";
 
     /** The settings that apply when no property is set. */
-    public static final AnnotationSettings DEFAULTS = new AnnotationSettings(CreateCaches.GENERATED, false);
+    public static final AnnotationSettings DEFAULTS = new AnnotationSettings(CreateCaches.ALL, false);
 
     /** Selects which missing caches a call may create. */
     public enum CreateCaches {
@@ -95,7 +95,7 @@ public record AnnotationSettings(
             }
         }
         return new AnnotationSettings(
-                createCaches(properties.getProperty(CREATE_CACHES, "generated")),
+                createCaches(properties.getProperty(CREATE_CACHES, "all")),
                 statistics(properties.getProperty(STATISTICS, "false")),
                 snapshotAge(properties.getProperty(SNAPSHOT_AGE, "0")),
                 onUnavailable(properties.getProperty(ON_UNAVAILABLE, "run-method")));

@@ -6,6 +6,8 @@ import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.cache.CacheException;
+import javax.cache.annotation.CacheKeyGenerator;
+import javax.cache.annotation.CacheResolverFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,11 +15,14 @@ import org.jspecify.annotations.Nullable;
  * blocks while its cache operations and its method do.
  */
 public final class CacheMethods implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(CacheMethods.class.getName());
+
     private final Components components;
     private final MethodMeters meters;
     private final @Nullable MethodCounters counters;
     private final NamedCacheResolverFactory namedCaches;
     private final CacheResultHandler.Shared shared;
+    private final Map<Method, Class<?>> defaultCacheUsers = new ConcurrentHashMap<>();
     private final Map<Class<?>, Map<Method, PreparedMethod<?>>> prepared = new ConcurrentHashMap<>();
 
     /**
@@ -94,7 +99,27 @@ public final class CacheMethods implements AutoCloseable {
         PreparedMethod<?> made = new PreparedMethod<>(resolved);
         PreparedMethod<?> other = prepared.computeIfAbsent(type, each -> new ConcurrentHashMap<>())
                 .putIfAbsent(method, made);
+        if (other == null && resolved.kind() == Kind.RESULT && usesDefaults(resolved)) {
+            warnIfShared(method, type);
+        }
         return other == null ? made : other;
+    }
+
+    private static boolean usesDefaults(CacheMethod<?> method) {
+        return method.hasGeneratedName()
+                && method.keyGenerator() == CacheKeyGenerator.class
+                && method.resolverFactory() == CacheResolverFactory.class;
+    }
+
+    /** JSR-107 names the default cache after the class that declares the method. */
+    private void warnIfShared(Method method, Class<?> type) {
+        Class<?> first = defaultCacheUsers.putIfAbsent(method, type);
+        if (first != null) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    MethodNames.of(method) + ": " + first.getName() + " and " + type.getName()
+                            + " share its default cache, so each may return the results of the other; give each class its own @CacheDefaults(cacheName)");
+        }
     }
 
     /** A method whose handlers are created at its first call. */

@@ -1,5 +1,8 @@
 package io.concordcache.annotations;
 
+import io.concordcache.annotations.key.BeanReducer;
+import io.concordcache.annotations.key.BeanState;
+import io.concordcache.annotations.key.JdkValues;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -8,6 +11,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.temporal.ChronoField;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -62,7 +66,9 @@ final class KeyTextEncoder {
         } else if (depth > DEPTH) {
             throw new UnstableException("it is nested more than " + DEPTH + " levels deep");
         } else {
-            WRITERS.get(value.getClass()).write(out, value, depth);
+            // A ClassValue on a JDK class would keep an undeployed application's class loader alive.
+            Class<?> type = value.getClass();
+            (type.isRecord() ? WRITERS.get(type) : writer(type)).write(out, value, depth);
         }
     }
 
@@ -132,7 +138,7 @@ final class KeyTextEncoder {
                 || type == OptionalDouble.class) {
             return (out, value, depth) ->
                     out.append(type.getSimpleName()).append('(').append(value).append(')');
-        } else if (type == Date.class) {
+        } else if (Date.class.isAssignableFrom(type) && type.getName().startsWith("java.")) {
             return KeyTextEncoder::writeDate;
         } else if (type == Optional.class) {
             return (out, value, depth) -> {
@@ -152,13 +158,46 @@ final class KeyTextEncoder {
                     .append(')');
         }
         return (out, value, depth) -> {
-            throw new UnstableException("objects of " + type.getTypeName() + " have no stable form");
+            List<?> parts = JdkValues.parts(value);
+            if (parts == null) {
+                writeBean(out, reduce(value), depth);
+            } else {
+                join(out, String.valueOf(parts.get(0)), texts(parts.subList(1, parts.size()), depth));
+            }
         };
     }
 
+    private static BeanState reduce(Object bean) {
+        try {
+            return BeanReducer.reduce(bean);
+        } catch (RuntimeException e) { // also from application code, such as a lazy collection
+            throw new UnstableException(
+                    "objects of " + bean.getClass().getTypeName() + " have no stable form: " + e.getMessage());
+        }
+    }
+
+    private static void writeBean(StringBuilder out, BeanState bean, int depth) {
+        out.append(bean.type().getTypeName()).append('{');
+        String separator = "";
+        for (Map.Entry<String, Object> field : bean.fields().entrySet()) {
+            out.append(separator).append(field.getKey()).append('=');
+            append(out, field.getValue(), depth + 1);
+            separator = ",";
+        }
+        out.append('}');
+    }
+
+    /** A Date equals the JDBC values of the same instant, which JPA substitutes for it, so they share its text. */
     @SuppressWarnings("JavaUtilDate") // applications use Date parameters
     private static void writeDate(StringBuilder out, Object value, int depth) {
-        out.append("Date(").append(((Date) value).getTime()).append(')');
+        Date date = (Date) value;
+        int nanos = date.getClass().getName().equals("java.sql.Timestamp")
+                ? date.toInstant().get(ChronoField.NANO_OF_SECOND) % 1_000_000
+                : 0;
+        out.append("Date(")
+                .append(date.getTime())
+                .append(nanos == 0 ? "" : "," + nanos)
+                .append(')');
     }
 
     /** Follows {@code Arrays.deepEquals}: the component type of an object array is ignored. */
@@ -179,6 +218,8 @@ final class KeyTextEncoder {
     private static Writer recordWriter(Class<?> type) {
         if (type == MethodKey.class) {
             return (out, value, depth) -> out.append("Key(").append(value).append(')');
+        } else if (type == BeanState.class) {
+            return (out, value, depth) -> writeBean(out, (BeanState) value, depth);
         }
         List<MethodHandle> accessors = new ArrayList<>();
         try {

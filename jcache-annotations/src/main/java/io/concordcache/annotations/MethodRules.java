@@ -13,49 +13,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Determines which methods of a class are intercepted, and validates their annotations. Anything that would make an
- * annotation ineffective or misleading is a problem, which the container reports at startup. Thread-safe.
+ * Determines which methods of a class are intercepted, and validates their annotations. An annotation that is contradictory
+ * or cannot be intercepted is a problem, which the container reports at startup. A superfluous attribute or parameter annotation is only a warning. Thread-safe.
  */
 public final class MethodRules {
     static final String KEY_ADVICE =
-            "Mark the parameters that determine the result with @CacheKey, pass strings, numbers, enums,"
-                    + " java.time, UUIDs, records, or lists, sets and maps of these, or specify a cacheKeyGenerator;"
-                    + " io.concordcache.annotations.EqualsKeyGenerator accepts any serializable type that implements equals, for"
-                    + " providers that do not compare bytes";
+            "Mark the parameters that determine the result with @CacheKey, implement an equals method that compares fields,"
+                    + " or specify a cacheKeyGenerator";
+
+    private static final System.Logger LOG = System.getLogger(MethodRules.class.getName());
 
     private static final String FUTURE = "java.util.concurrent.Future";
     private static final String STAGE = "java.util.concurrent.CompletionStage";
     private static final String COMPLETABLE = "java.util.concurrent.CompletableFuture";
-
-    /** Non-record classes that may be part of a key, or that have subclasses that may. */
-    private static final Set<String> KEYS = Set.of(
-            "java.lang.Object",
-            "java.lang.Number",
-            "java.lang.Enum",
-            "java.lang.Record",
-            "java.lang.String",
-            "java.lang.Boolean",
-            "java.lang.Byte",
-            "java.lang.Short",
-            "java.lang.Character",
-            "java.lang.Integer",
-            "java.lang.Long",
-            "java.lang.Float",
-            "java.lang.Double",
-            "java.lang.Class",
-            "java.math.BigInteger",
-            "java.math.BigDecimal",
-            "java.util.UUID",
-            "java.util.Date",
-            "java.util.Locale",
-            "java.util.Currency",
-            "java.util.Optional",
-            "java.util.OptionalInt",
-            "java.util.OptionalLong",
-            "java.util.OptionalDouble");
-
-    private static final Set<String> KEY_CONTAINERS =
-            Set.of("java.util.List", "java.util.Set", "java.util.Map", "java.util.Map$Entry", "java.util.Collection");
 
     private MethodRules() {}
 
@@ -84,7 +54,7 @@ public final class MethodRules {
         };
     }
 
-    /** Returns the problems found, each naming the class, method and rule; empty if there are none. */
+    /** Returns the problems found, each naming the class, method and rule; empty if there are none. Logs the warnings. */
     public static List<String> check(ClassModel type) {
         List<String> problems = new ArrayList<>();
         List<AnnotationModel> ofClass = type.annotations();
@@ -106,9 +76,9 @@ public final class MethodRules {
             if (method.annotations().size() > 1) {
                 checked.add("has " + names(method.annotations()) + "; a method may have only one cache annotation");
             } else if (method.annotations().size() == 1) {
-                checked.check(method.annotations().get(0), type.ownKeyGenerator());
+                checked.check(method.annotations().get(0));
             } else if (ofClass.size() == 1 && appliesTo(ofClass.get(0), method)) {
-                checked.check(ofClass.get(0), type.ownKeyGenerator());
+                checked.check(ofClass.get(0));
             } else {
                 checked.checkUnannotated();
             }
@@ -124,6 +94,10 @@ public final class MethodRules {
     private record MethodValidator(MethodModel method, List<String> problems) {
         void add(String problem) {
             problems.add(method.id() + ": " + problem);
+        }
+
+        void warn(String warning) {
+            LOG.log(System.Logger.Level.WARNING, method.id() + ": " + warning);
         }
 
         void checkModifiers() {
@@ -148,7 +122,7 @@ public final class MethodRules {
         void checkUnannotated() {
             for (ParameterModel parameter : method.parameters()) {
                 if (parameter.key() || parameter.value()) {
-                    add("has " + (parameter.key() ? "@CacheKey" : "@CacheValue")
+                    warn("has " + (parameter.key() ? "@CacheKey" : "@CacheValue")
                             + " on a parameter, but no cache annotation");
                     return;
                 }
@@ -158,7 +132,7 @@ public final class MethodRules {
             }
         }
 
-        void check(AnnotationModel annotation, boolean generatorOfClass) {
+        void check(AnnotationModel annotation) {
             switch (annotation.kind()) {
                 case RESULT -> checkResult(annotation);
                 case PUT -> checkPut();
@@ -168,21 +142,18 @@ public final class MethodRules {
             checkOnce(annotation);
             checkParameters(annotation.kind());
             if (annotation.kind() != Kind.RESULT && !annotation.afterInvocation() && annotation.exceptionLists()) {
-                add(
+                warn(
                         annotation.kind()
                                 + " with afterInvocation=false acts before the method can throw; remove its exception lists or afterInvocation=false");
-            }
-            if (annotation.kind() != Kind.REMOVE_ALL && !annotation.ownKeyGenerator() && !generatorOfClass) {
-                checkKeys();
             }
         }
 
         private void checkResult(AnnotationModel annotation) {
             if (method.returnType().shape() == Shape.VOID) {
-                add("returns void, so @CacheResult has nothing to cache");
+                warn("returns void, so @CacheResult has nothing to cache");
             }
             if (annotation.exceptionLists() && !annotation.exceptionCache()) {
-                add(
+                warn(
                         "has cachedExceptions or nonCachedExceptions without an exceptionCacheName, so no exception would be"
                                 + " cached; set exceptionCacheName");
             }
@@ -246,30 +217,9 @@ public final class MethodRules {
                             + kind);
                 }
                 if (parameter.key() && kind == Kind.REMOVE_ALL) {
-                    add("parameter " + (i + 1) + " is marked @CacheKey, but @CacheRemoveAll has no key");
+                    warn("parameter " + (i + 1) + " is marked @CacheKey, but @CacheRemoveAll has no key");
                 }
             }
         }
-
-        private void checkKeys() {
-            boolean marked = method.parameters().stream().anyMatch(ParameterModel::key);
-            for (int i = 0; i < method.parameters().size(); i++) {
-                ParameterModel parameter = method.parameters().get(i);
-                if (!parameter.value() && (parameter.key() || !marked) && isNeverAKey(parameter.type())) {
-                    add("parameter " + (i + 1) + " cannot be part of a cache key: objects of "
-                            + parameter.type().name() + " have no stable form. " + KEY_ADVICE);
-                }
-            }
-        }
-    }
-
-    /**
-     * Returns whether no instance of this type can be part of a default key. Interface types are checked at call time.
-     */
-    private static boolean isNeverAKey(TypeModel type) {
-        return type.shape() == Shape.CLASS
-                && !KEYS.contains(type.name())
-                && !type.name().startsWith("java.time.")
-                && type.supertypes().stream().noneMatch(KEY_CONTAINERS::contains);
     }
 }

@@ -97,8 +97,8 @@ final class NamedCacheResolverFactory implements CacheResolverFactory {
             try {
                 Cache<?, ?> created = caches.createCache(name, configuration);
                 LOG.log(
-                        generated ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
-                        "{0}: there was no cache ''{1}'' in the cache manager {2}; created with defaults",
+                        generated ? System.Logger.Level.DEBUG : System.Logger.Level.INFO,
+                        "{0}: there was no cache ''{1}'' in the cache manager {2}; created it",
                         MethodNames.of(method),
                         name,
                         caches.getURI());

@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import io.concordcache.annotations.key.LenientRecords;
 import io.concordcache.transactions.CacheAccess;
 import io.concordcache.transactions.CacheFailures;
 import io.concordcache.transactions.CacheTarget;
@@ -81,6 +82,12 @@ final class ResolvedMethod<A extends Annotation> {
             }
             try {
                 KeyTextEncoder.append(text, call.argument(positions[i]));
+                if ((method.kind() != Kind.RESULT || method.skipGet())
+                        && LenientRecords.occurIn(call.argument(positions[i]))
+                        && !target(call, null).writesThrough()) {
+                    throw new KeyTextEncoder.UnstableException(
+                            "the equals method of a record may ignore or convert a component");
+                }
             } catch (KeyTextEncoder.UnstableException e) {
                 throw MethodKeyGenerator.invalidKeyParameter(method.toString(), positions[i], e);
             }

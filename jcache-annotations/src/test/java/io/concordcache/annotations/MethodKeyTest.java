@@ -163,8 +163,7 @@ class MethodKeyTest {
             (Runnable) () -> {},
             InputStream.nullInputStream(),
             List.of(new Object()),
-            new Line(new Point(1, 1), new Object()),
-            new java.sql.Timestamp(1)
+            new Line(new Point(1, 1), new Object())
         }) {
             assertThatThrownBy(() -> MethodKey.of(unstable))
                     .as("%s", unstable.getClass())

@@ -119,6 +119,10 @@ public class CacheMethodsBean {
 
         @Override
         public CacheManager cacheManager() {
+            Instance<DefaultManagerHolder> holder = beans.select(DefaultManagerHolder.class);
+            if (holder.isResolvable()) {
+                return holder.get().get();
+            }
             CacheManager manager = bean(managers, "javax.cache.CacheManager");
             return manager == null ? Caching.getCachingProvider().getCacheManager() : manager;
         }

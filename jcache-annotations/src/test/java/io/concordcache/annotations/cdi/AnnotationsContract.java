@@ -8,8 +8,10 @@ import jakarta.enterprise.inject.se.SeContainer;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.sql.Timestamp;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -91,6 +93,27 @@ abstract class AnnotationsContract {
         assertThat(prices.price("milk")).isEqualTo("milk2");
         assertThat(prices.calls()).isEqualTo(2);
         assertThat(shop.get(key("tea"))).isEqualTo("tea1");
+    }
+
+    @Test
+    void equalArgumentsShareAnEntryInACacheThatIsCreatedOnFirstUse() {
+        Discounts discounts = start(Discounts.class);
+        assertThat(discounts.of(new Discounts.Customer(1, "Anna"))).isEqualTo(1);
+        assertThat(discounts.of(new Discounts.Customer(2, "Anna"))).isEqualTo(2);
+        assertThat(discounts.of(new Discounts.Customer(1, "Anne"))).isEqualTo(1);
+        discounts.remove(new Discounts.Customer(1, null));
+        assertThat(discounts.of(new Discounts.Customer(1, "Anna"))).isEqualTo(3);
+
+        assertThat(discounts.on(new Timestamp(5))).isEqualTo(discounts.on(new Timestamp(5)));
+        discounts.remove(new Date(5));
+        assertThat(discounts.on(new Timestamp(5))).isEqualTo(5);
+        discounts.remove(new Discounts.Digest(new byte[] {1}));
+        assertThat(discounts.of(new Discounts.Customer(2, "Anna"))).isEqualTo(2);
+
+        assertThat(discounts.with(new Discounts.Coupon(1, "spring"))).isEqualTo(6);
+        assertThat(discounts.with(new Discounts.Coupon(1, "spring"))).isEqualTo(6);
+        discounts.remove(new Discounts.Coupon(1, null));
+        assertThat(discounts.with(new Discounts.Coupon(1, "spring"))).isEqualTo(7);
     }
 
     @Test

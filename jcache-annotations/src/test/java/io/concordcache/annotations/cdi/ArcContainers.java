@@ -59,7 +59,8 @@ final class ArcContainers {
     private static byte[] build(String name, Set<Class<?>> beans)
             throws IOException, InterruptedException, ExecutionException {
         IndexView index = BeanArchives.buildImmutableBeanArchiveIndex(index(beans));
-        ExtensionsEntryPoint extensions = new ExtensionsEntryPoint(List.of(new CacheAnnotationsLiteExtension()));
+        ExtensionsEntryPoint extensions = new ExtensionsEntryPoint(
+                List.of(new CacheAnnotationsLiteExtension(), new DefaultManagerLiteExtension()));
         Set<String> added = new HashSet<>();
         extensions.runDiscovery(index, added);
         Set<Class<?>> addedClasses = new HashSet<>();

@@ -3,16 +3,19 @@ package io.concordcache.annotations.cdi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.annotations.AnnotationSettings;
 import io.concordcache.annotations.ComputeOnce;
 import io.concordcache.annotations.EqualsKeyGenerator;
 import io.concordcache.raft.log.LogLines;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.se.SeContainer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -181,14 +184,6 @@ class BadInputTest {
     }
 
     @ApplicationScoped
-    public static class UnstableCustomer {
-        @CacheResult
-        public String method(String key, Customer customer) {
-            return "";
-        }
-    }
-
-    @ApplicationScoped
     public static class StrangeFuture {
         @CacheResult
         public FutureTask<String> method(String key) {
@@ -277,18 +272,10 @@ class BadInputTest {
                 Arguments.of(Two.class, "has @CacheResult and @CacheRemove"),
                 Arguments.of(Private.class, "is private"),
                 Arguments.of(Static.class, "is static"),
-                Arguments.of(ReturnsNothing.class, "returns void, so @CacheResult has nothing to cache"),
-                Arguments.of(ListsWithoutCache.class, "without an exceptionCacheName"),
                 Arguments.of(NoValue.class, "@CachePut needs one parameter marked @CacheValue"),
                 Arguments.of(TwoValues.class, "found 2"),
                 Arguments.of(ValueOfResult.class, "parameter 2 is marked @CacheValue, which requires @CachePut"),
                 Arguments.of(KeyAndValue.class, "parameter 1 is marked @CacheKey and @CacheValue"),
-                Arguments.of(KeyOfRemoveAll.class, "@CacheRemoveAll has no key"),
-                Arguments.of(KeyOfNothing.class, "has @CacheKey on a parameter, but no cache annotation"),
-                Arguments.of(ListsBefore.class, "@CacheRemove with afterInvocation=false"),
-                Arguments.of(PutListsBefore.class, "@CachePut with afterInvocation=false"),
-                Arguments.of(UnstableKey.class, "objects of java.io.InputStream have no stable form"),
-                Arguments.of(UnstableCustomer.class, "parameter 2 cannot be part of a cache key"),
                 Arguments.of(StrangeFuture.class, "cannot be created from a cached value"),
                 Arguments.of(AsynchronousExceptions.class, "failures of asynchronous results are never cached"),
                 Arguments.of(OnceOfRemove.class, "has @ComputeOnce with @CacheRemove"),
@@ -325,6 +312,30 @@ class BadInputTest {
                             assertThat(messages(thrown)).contains(bean.getName() + ".method(");
                         }
                     });
+        }
+    }
+
+    @Test
+    void whatTheReferenceImplementationIgnoresIsAWarning() {
+        Map<Class<?>, String> warnings = Map.of(
+                ReturnsNothing.class,
+                "returns void, so @CacheResult has nothing to cache",
+                ListsWithoutCache.class,
+                "without an exceptionCacheName",
+                KeyOfRemoveAll.class,
+                "@CacheRemoveAll has no key",
+                KeyOfNothing.class,
+                "has @CacheKey on a parameter, but no cache annotation",
+                ListsBefore.class,
+                "@CacheRemove with afterInvocation=false",
+                PutListsBefore.class,
+                "@CachePut with afterInvocation=false");
+        try (LogLines log = new LogLines("io.concordcache")) {
+            UnstableKey bean = start(UnstableKey.class, warnings.keySet().toArray(new Class<?>[0]));
+            warnings.forEach((type, rule) ->
+                    assertThat(log.all()).anyMatch(line -> line.contains(type.getName()) && line.contains(rule)));
+            assertThat(bean.method(InputStream.nullInputStream())).isEmpty();
+            started.get(0).select(ReturnsNothing.class).get().method("k");
         }
     }
 
@@ -393,10 +404,18 @@ class BadInputTest {
         }
     }
 
+    @ApplicationScoped
+    public static class CreatingGenerated {
+        @Produces
+        AnnotationSettings settings() {
+            return new AnnotationSettings(AnnotationSettings.CreateCaches.GENERATED, false);
+        }
+    }
+
     @Test
     void anUnknownCacheIsNamed() {
         manager.createCache("shop", new MutableConfiguration<>());
-        Unknown unknown = start(Unknown.class);
+        Unknown unknown = start(Unknown.class, CreatingGenerated.class);
         assertThatThrownBy(() -> unknown.get("k"))
                 .isInstanceOf(CacheException.class)
                 .hasMessageContaining(
@@ -410,8 +429,8 @@ class BadInputTest {
     }
 
     @Test
-    void anUnknownCacheIsCreatedIfConfigured() {
-        Unknown unknown = start(Unknown.class, Managers.CreatingAll.class);
+    void anUnknownCacheIsCreatedByDefault() {
+        Unknown unknown = start(Unknown.class);
         unknown.remove("k");
         assertThat(unknown.get("k")).isEqualTo("k");
         assertThat(manager.getCache("unknown").iterator().hasNext()).isTrue();
@@ -462,16 +481,16 @@ class BadInputTest {
         Anything anything = start(Anything.class);
         assertThat(anything.get("a", List.of("b"))).isEqualTo("a");
         try (LogLines log = new LogLines("io.concordcache")) {
-            assertThat(anything.get("b", new Customer("b"))).isEqualTo("b");
-            assertThat(anything.get("c", new Customer("b"))).isEqualTo("c");
+            assertThat(anything.get("b", new Object())).isEqualTo("b");
+            assertThat(anything.get("c", new Object())).isEqualTo("c");
             assertThat(log.all())
                     .filteredOn(line -> line.contains("not cached"))
                     .singleElement()
                     .asString()
                     .contains(
                             Anything.class.getName() + ".get(java.lang.String,java.lang.Object): parameter 2",
-                            Customer.class.getTypeName() + " have no stable form",
-                            "EqualsKeyGenerator");
+                            "java.lang.Object have no stable form",
+                            "cacheKeyGenerator");
         }
     }
 

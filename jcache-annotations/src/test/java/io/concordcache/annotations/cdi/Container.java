@@ -30,7 +30,7 @@ enum Container {
             return new Weld(id())
                     .disableDiscovery()
                     .addBeanClasses(beans)
-                    .addExtensions(new CacheAnnotationsExtension())
+                    .addExtensions(new CacheAnnotationsExtension(), new DefaultManagerExtension())
                     .initialize();
         }
     },

@@ -1,0 +1,64 @@
+package io.concordcache.annotations.cdi;
+
+import java.util.Properties;
+import java.util.UUID;
+import javax.cache.CacheManager;
+import javax.cache.Caching;
+import javax.cache.spi.CachingProvider;
+import org.jspecify.annotations.Nullable;
+
+/** The default cache manager of an application that produces none. Public for the container only. Thread-safe. */
+public final class DefaultManagerHolder {
+    /** A provider ignores the properties if the manager is open already, so this one tells who has opened it. */
+    private static final String OPENED_BY = "io.concordcache.annotations.opened-by";
+
+    private final String id = UUID.randomUUID().toString();
+    private volatile @Nullable CacheManager manager;
+    private volatile boolean isClosed;
+
+    DefaultManagerHolder() {}
+
+    /** Opens the manager at the first call, and again if the application has closed it. */
+    CacheManager get() {
+        CacheManager known = manager;
+        if (known != null && (isClosed || !known.isClosed())) {
+            return known;
+        }
+        CachingProvider provider =
+                known == null ? Caching.getCachingProvider(applicationLoader()) : known.getCachingProvider();
+        Properties properties = new Properties();
+        Properties defaults = provider.getDefaultProperties();
+        if (defaults != null) {
+            properties.putAll(defaults);
+        }
+        properties.setProperty(OPENED_BY, id);
+        CacheManager opened =
+                provider.getCacheManager(provider.getDefaultURI(), provider.getDefaultClassLoader(), properties);
+        manager = opened;
+        if (isClosed) {
+            close();
+        }
+        return opened;
+    }
+
+    /** The context class loader of an unmanaged thread may not see the application. */
+    private static ClassLoader applicationLoader() {
+        ClassLoader loader = Caching.getDefaultClassLoader();
+        Class<?> own = DefaultManagerHolder.class;
+        try {
+            return Class.forName(own.getName(), false, loader) == own ? loader : own.getClassLoader();
+        } catch (ClassNotFoundException | LinkageError e) {
+            return own.getClassLoader();
+        }
+    }
+
+    /** Closes the manager, unless other code had opened it before. */
+    void close() {
+        isClosed = true;
+        CacheManager known = manager;
+        Properties properties = known == null || known.isClosed() ? null : known.getProperties();
+        if (known != null && properties != null && id.equals(properties.getProperty(OPENED_BY))) {
+            known.close();
+        }
+    }
+}

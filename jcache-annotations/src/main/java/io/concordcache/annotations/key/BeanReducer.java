@@ -1,0 +1,232 @@
+package io.concordcache.annotations.key;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reduces a bean to the state that its {@code equals} compares. Each instance handles one bean, which it never modifies.
+ *
+ * <p>It resets and normalizes the fields of a copy as long as that stays equal to the bean. The state determines the final copy, so beans with
+ * the same state are equal. The converse cannot be proved, only tested: a bean is rejected if it also equals a copy with a similar state.
+ */
+public final class BeanReducer {
+    /** Also ends cycles. */
+    private static final int DEPTH = 16;
+
+    /** Each element is tested in a copy of its container, so the cost is quadratic. */
+    private static final int ELEMENTS = 256;
+
+    /** The place of a part in the bean. */
+    private interface Slot {
+        /** Returns a copy of the bean with this part in the place. */
+        Object with(Object part);
+    }
+
+    /** A part of the final copy, and what stands for it in the state. */
+    private record Reduced(Object value, Object state) {}
+
+    private final Object bean;
+
+    private BeanReducer(Object bean) {
+        this.bean = bean;
+    }
+
+    /** @throws IllegalArgumentException if no state identifies the bean; the message says why */
+    public static BeanState reduce(Object bean) {
+        BeanLayout layout = BeanLayout.of(bean.getClass());
+        if (layout == null) {
+            throw new IllegalArgumentException("the class has no equals method, or its fields cannot be read");
+        }
+        return (BeanState)
+                new BeanReducer(bean).reduceBean(bean, part -> part, 0).state();
+    }
+
+    /** Application code may throw for an incomplete copy. */
+    private boolean isEqual(Supplier<Object> copy) {
+        try {
+            Object other = copy.get();
+            return bean.equals(other) && other.equals(bean);
+        } catch (RuntimeException | StackOverflowError e) {
+            return false;
+        }
+    }
+
+    private boolean fits(Slot slot, Object part) {
+        return isEqual(() -> slot.with(part));
+    }
+
+    private Reduced reducePart(Object part, Slot slot, int depth) {
+        require(depth < DEPTH, "it is nested too deeply");
+        if (BeanLayout.of(part.getClass()) != null) {
+            return reduceBean(part, slot, depth);
+        }
+        Elements elements = Elements.of(part);
+        if (elements != null) {
+            return reduceContainer(part, elements, slot, depth);
+        }
+        Object normal = Variants.normalForms(part).stream()
+                .filter(form -> fits(slot, form) && isHashedAsItIs(form, slot))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("equals converts a field before it compares it"));
+        require(
+                Variants.neighbors(normal).stream().noneMatch(other -> fits(slot, other)),
+                "equals compares only a part of a field");
+        return new Reduced(normal, normal);
+    }
+
+    private Reduced reduceBean(Object part, Slot slot, int depth) {
+        BeanLayout layout = mostGeneralLayout(part, slot);
+        List<@Nullable Object> values = layout.read(part); // after equals has filled any lazy fields
+        List<Integer> compared = new ArrayList<>();
+        for (int i = 0; i < values.size(); i++) {
+            int field = i;
+            Object value = values.get(i);
+            Object unset = layout.defaultValue(i);
+            if (value == null || Objects.equals(unset, value)) {
+                continue;
+            }
+            if (isEqual(() -> slot.with(layout.create(replaced(values, field, unset))))) {
+                require(
+                        Variants.neighbors(value).stream()
+                                .filter(other -> other.getClass() == value.getClass())
+                                .limit(1)
+                                .allMatch(other -> fits(fieldSlot(layout, values, field, slot), other)),
+                        "equals accepts a missing value in place of a field");
+                values.set(i, unset);
+            } else {
+                compared.add(i);
+            }
+        }
+        Map<String, Object> state = new LinkedHashMap<>();
+        for (int field : compared) {
+            String name = layout.name(field);
+            Object value = Objects.requireNonNull(values.get(field));
+            require(
+                    !(value instanceof Integer hash
+                            && name.toLowerCase(Locale.ROOT).contains("hash")
+                            && hash == part.hashCode()),
+                    "equals compares a stored hash code, which may differ between JVMs");
+            Reduced reduced = reducePart(value, fieldSlot(layout, values, field, slot), depth + 1);
+            values.set(field, reduced.value());
+            state.put(name, reduced.state());
+        }
+        compared.forEach(field -> requireFixedPosition(layout, values, field, slot));
+        return new Reduced(layout.create(values), new BeanState(layout.type, state));
+    }
+
+    /** An instance of a subclass may equal one of its superclass. */
+    private BeanLayout mostGeneralLayout(Object part, Slot slot) {
+        BeanLayout general = null;
+        for (Class<?> type = part.getClass(); type != null; type = type.getSuperclass()) {
+            BeanLayout layout = BeanLayout.of(type);
+            if (layout != null && isEqual(() -> slot.with(layout.create(layout.read(part))))) {
+                general = layout;
+            }
+        }
+        if (general == null) {
+            throw new IllegalArgumentException("it is not equal to its copy, like a proxy or an entity without an id");
+        }
+        return general;
+    }
+
+    private void requireFixedPosition(BeanLayout layout, List<@Nullable Object> values, int field, Slot slot) {
+        for (int other = 0; other < values.size(); other++) {
+            if (layout.fields.get(other).getType() == layout.fields.get(field).getType()
+                    && !Objects.deepEquals(values.get(other), values.get(field))) {
+                List<@Nullable Object> swapped = new ArrayList<>(values);
+                Collections.swap(swapped, field, other);
+                require(!isEqual(() -> slot.with(layout.create(swapped))), "equals lets two fields swap their values");
+            }
+        }
+    }
+
+    private Reduced reduceContainer(Object part, Elements elements, Slot slot, int depth) {
+        List<@Nullable Object> values = elements.values();
+        Predicate<List<@Nullable Object>> fits =
+                all -> isEqual(() -> slot.with(elements.container().apply(all)));
+        if (part instanceof EnumSet && !fits.test(values)) {
+            return new Reduced(part, part); // the field accepts no other set
+        }
+        require(fits.test(values), "equals depends on the identity, class or comparator of a collection or array");
+        boolean isUnordered = part instanceof Set || part instanceof Map;
+        List<@Nullable Object> rotated = new ArrayList<>(values);
+        Collections.rotate(rotated, part instanceof Map ? 2 : 1);
+        require(
+                Arrays.deepEquals(rotated.toArray(), values.toArray()) || fits.test(rotated) == isUnordered,
+                "equals ignores the order of a list, or compares that of a set or map");
+        if (!isUnordered && values.size() > 1) {
+            require(!fits.test(values.subList(1, values.size())), "equals ignores repeated elements");
+        }
+        if (part instanceof byte[]) {
+            return new Reduced(part, part);
+        }
+        require(values.size() <= ELEMENTS, "a collection or array in it has too many elements");
+        List<@Nullable Object> states = new ArrayList<>(values);
+        for (int i = 0; i < values.size(); i++) {
+            int index = i;
+            Object value = values.get(i);
+            if (value != null) {
+                Reduced reduced = reducePart(
+                        value,
+                        other -> slot.with(elements.container().apply(replaced(values, index, other))),
+                        depth + 1);
+                values.set(i, reduced.value());
+                states.set(i, reduced.state());
+            }
+        }
+        Object value = elements.container().apply(values);
+        if (isUnordered) {
+            return new Reduced(
+                    value,
+                    part instanceof Set ? new LinkedHashSet<>(states) : Elements.fill(new LinkedHashMap<>(), states));
+        }
+        return new Reduced(value, part instanceof List ? states : part instanceof Object[] ? states.toArray() : value);
+    }
+
+    /** Equal beans have equal hash codes, so a string that is hashed without conversion is in its normal form. */
+    private static boolean isHashedAsItIs(Object part, Slot slot) {
+        if (!(part instanceof String text)) {
+            return true;
+        }
+        Integer hash = hash(slot, text);
+        Integer other = hash(slot, Variants.withSameHash(text));
+        // A record may reject the string, and a class may lack hashCode.
+        return other == null || other.equals(hash) || !Objects.equals(hash, hash(slot, text));
+    }
+
+    private static @Nullable Integer hash(Slot slot, Object part) {
+        try {
+            return slot.with(part).hashCode();
+        } catch (RuntimeException | StackOverflowError e) {
+            return null;
+        }
+    }
+
+    private static Slot fieldSlot(BeanLayout layout, List<@Nullable Object> values, int field, Slot owner) {
+        return part -> owner.with(layout.create(replaced(values, field, part)));
+    }
+
+    private static List<@Nullable Object> replaced(List<@Nullable Object> values, int index, @Nullable Object value) {
+        List<@Nullable Object> copy = new ArrayList<>(values);
+        copy.set(index, value);
+        return copy;
+    }
+
+    private static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+}
