@@ -17,6 +17,8 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- Dev mode needs a newer Maven than this build does. -->
+    <dev-maven.version>3.9.11</dev-maven.version>
   </properties>
 
   <dependencies>
@@ -61,11 +63,26 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifact>org.apache.maven:apache-maven:${dev-maven.version}:zip:bin</artifact>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
             <h2.bindAddress>127.0.0.1</h2.bindAddress>
-            <maven.home>${maven.home}</maven.home>
+            <maven.home>${project.build.directory}/apache-maven-${dev-maven.version}</maven.home>
             <maven.repository>${settings.localRepository}</maven.repository>
             <project.version>${project.version}</project.version>
             <quarkus.version>${quarkus.version}</quarkus.version>

@@ -30,6 +30,9 @@ public final class OutboxMapping implements AdditionalMappingContributor {
                 .getSettings();
         if (RegionSettings.usesOutbox(settings)) {
             contributions.contributeEntity(OutboxRow.class);
+            // Quarkus generates proxies at build time, when it does not know this entity.
+            metadata.addSecondPass(entities ->
+                    metadata.getEntityBinding(OutboxRow.class.getName()).setLazy(false));
         }
     }
 }
