@@ -34,6 +34,7 @@ public record MicroProfileSettings(String unit, boolean isRequired, Map<String, 
         known.addAll(RegionSettings.PER_REGION);
         Map<String, String> values = new TreeMap<>();
         try {
+            MicroProfileConfig.rejectUnreadFile(applicationClassLoader(), PREFIX, ENABLED::equals);
             MicroProfileConfig.read(applicationClassLoader(), PREFIX, known)
                     .forEach((key, property) -> values.put(key, property.value().strip()));
         } catch (ConfigurationException e) {

@@ -14,6 +14,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigValue;
@@ -60,14 +61,10 @@ public final class MicroProfileConfig {
      * Returns the non-empty properties under a prefix, by their names without the prefix and without quotes. Returns none if the application has no MicroProfile Config.
      *
      * @param known names, without the prefix, to look up also in sources that cannot list them, such as the environment
-     * @throws ConfigurationException if the standard file has such properties, but no implementation reads it
+     * @throws ConfigurationException if an element of a list cannot be expanded
      */
     public static Map<String, Property> read(ClassLoader application, String prefix, Collection<String> known) {
-        if (application.getResource(SPRING_STARTER) != null) {
-            return Map.of();
-        }
-        if (!isAvailable()) {
-            rejectUnreadFile(application, prefix);
+        if (isSpring(application) || !isAvailable()) {
             return Map.of();
         }
         Config config = ConfigProviderResolver.instance().getConfig(application);
@@ -79,6 +76,10 @@ public final class MicroProfileConfig {
             }
         }
         return properties;
+    }
+
+    private static boolean isSpring(ClassLoader application) {
+        return application.getResource(SPRING_STARTER) != null;
     }
 
     private static boolean isAvailable() {
@@ -143,8 +144,16 @@ public final class MicroProfileConfig {
                 String.valueOf(value.getSourceName()));
     }
 
-    /** Without its settings, each instance of a clustered application would cache alone. */
-    private static void rejectUnreadFile(ClassLoader application, String prefix) {
+    /**
+     * Checks that no needed property is lost, without which each instance of an application might cache alone.
+     *
+     * @param isNeeded tests a name without the prefix
+     * @throws ConfigurationException if the standard file has such a property, but no implementation reads it
+     */
+    public static void rejectUnreadFile(ClassLoader application, String prefix, Predicate<String> isNeeded) {
+        if (application.getResource(FILE) == null || isSpring(application) || isAvailable()) {
+            return;
+        }
         try {
             for (URL file : Collections.list(application.getResources(FILE))) {
                 Properties properties = new Properties();
@@ -153,10 +162,11 @@ public final class MicroProfileConfig {
                 try (InputStream in = connection.getInputStream()) {
                     properties.load(in);
                 }
-                if (properties.stringPropertyNames().stream().anyMatch(name -> name.startsWith(prefix))) {
+                if (properties.stringPropertyNames().stream()
+                        .anyMatch(name -> name.startsWith(prefix) && isNeeded.test(name.substring(prefix.length())))) {
                     throw new ConfigurationException(
                             file + " sets " + prefix + "*, but Concord finds no MicroProfile Config implementation;"
-                                    + " enable it in the server (Open Liberty: the feature mpConfig), or use system properties");
+                                    + " enable it in the server (Open Liberty: the feature mpConfig), or remove the properties");
                 }
             }
         } catch (IOException e) {

@@ -55,7 +55,9 @@ public final class SettingsLoader {
     private final Map<String, String> environment;
     private final Map<String, String> systemProperties;
     private final FileSystem fileSystem;
-    private final Map<String, MicroProfileConfig.Property> microProfile;
+
+    /** Null if it is not a source. */
+    private final @Nullable Map<String, MicroProfileConfig.Property> microProfile;
 
     /**
      * Reads the two given maps in place of the process's own.
@@ -69,14 +71,14 @@ public final class SettingsLoader {
 
     /** Reads the configuration file from the given file system. */
     SettingsLoader(Map<String, String> environment, Map<String, String> systemProperties, FileSystem fileSystem) {
-        this(environment, systemProperties, fileSystem, Map.of());
+        this(environment, systemProperties, fileSystem, null);
     }
 
     private SettingsLoader(
             Map<String, String> environment,
             Map<String, String> systemProperties,
             FileSystem fileSystem,
-            Map<String, MicroProfileConfig.Property> microProfile) {
+            @Nullable Map<String, MicroProfileConfig.Property> microProfile) {
         this.microProfile = microProfile;
         this.fileSystem = fileSystem;
         this.environment = Map.copyOf(environment);
@@ -162,6 +164,12 @@ public final class SettingsLoader {
         for (RawValue value : all) {
             check(value);
             byKey.put(value.key(), value);
+        }
+        if (microProfile != null && (uri == null || uri.equals(DEFAULT_URI))) {
+            MicroProfileConfig.rejectUnreadFile(
+                    loader,
+                    SettingTable.PROPERTY_PREFIX,
+                    key -> SettingTable.find(key) != null && !byKey.containsKey(key));
         }
         expandPaths(byKey);
         ConcordSettings settings = new SettingsAssembler(byKey).settings();
@@ -316,6 +324,9 @@ public final class SettingsLoader {
 
     /** An application may have properties of its own under the prefix, from which it builds a URI. */
     private List<RawValue> fromMicroProfile(URI uri) {
+        if (microProfile == null) {
+            return List.of();
+        }
         if (!uri.equals(DEFAULT_URI)) {
             List<String> ignored = microProfile.keySet().stream()
                     .filter(key -> SettingTable.find(key) != null)

@@ -11,15 +11,15 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import org.eclipse.microprofile.config.Config;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 class MicroProfileConfigTest {
     private static final Map<String, String> NONE = Map.of();
@@ -138,14 +138,22 @@ class MicroProfileConfigTest {
         Files.writeString(
                 Files.createDirectory(root.resolve("META-INF")).resolve("microprofile-config.properties"),
                 "concord.servers=a:1");
-        URL[] path = {root.toUri().toURL(), location(MicroProfileConfig.class), location(library)};
+        URL[] path = {
+            root.toUri().toURL(), location(MicroProfileConfig.class), location(library), location(LoggerFactory.class)
+        };
         try (URLClassLoader loader = new URLClassLoader(path, ClassLoader.getPlatformClassLoader())) {
-            Method read = loader.loadClass(MicroProfileConfig.class.getName())
-                    .getMethod("read", ClassLoader.class, String.class, Collection.class);
-            assertThat(read.invoke(null, loader, "other.", List.of())).isEqualTo(Map.of());
-            assertThatThrownBy(() -> read.invoke(null, loader, "concord.", List.of()))
+            Class<?> type = loader.loadClass(SettingsLoader.class.getName());
+            Object settings = type.getMethod("withMicroProfileConfig", ClassLoader.class)
+                    .invoke(type.getConstructor(Map.class, Map.class).newInstance(NONE, NONE), loader);
+            Method load = type.getMethod("load", URI.class, ClassLoader.class, Properties.class);
+            assertThatThrownBy(() -> load.invoke(settings, null, loader, null))
                     .cause()
                     .hasMessageContaining("no MicroProfile Config implementation");
+            // The application may read the file itself.
+            assertThat(load.invoke(settings, URI.create("concord://127.0.0.1:1"), loader, null))
+                    .isNotNull();
+            assertThat(load.invoke(settings, null, loader, SettingsMatrix.properties(Map.of("servers", "127.0.0.1:1"))))
+                    .isNotNull();
         }
     }
 
