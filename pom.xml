@@ -269,6 +269,8 @@
     <postgresql.version>42.7.13</postgresql.version>
     <progressbar.version>0.10.1</progressbar.version>
     <quarkus.version>3.33.2</quarkus.version>
+    <mutiny.version>3.1.1</mutiny.version>
+    <vertx.version>4.5.27</vertx.version>
     <ratis.version>3.3.0</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <redisson.version>3.52.0</redisson.version>

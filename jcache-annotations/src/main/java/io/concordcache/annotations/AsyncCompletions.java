@@ -5,12 +5,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Runs actions when asynchronous results complete. Thread-safe. */
@@ -19,6 +21,8 @@ final class AsyncCompletions implements AutoCloseable {
     private static final long MIN_POLL_MILLIS = 1;
     private static final long MAX_POLL_MILLIS = 50;
 
+    final OffloadOrder order = new OffloadOrder();
+
     private @Nullable ScheduledThreadPoolExecutor watcher;
     private boolean closed;
 
@@ -26,17 +30,23 @@ final class AsyncCompletions implements AutoCloseable {
     interface Action extends BiConsumer<@Nullable Object, @Nullable Throwable> {}
 
     /**
-     * Runs the action when the result completes.
+     * Runs the action when the result completes, but not on an event loop that completes a stage.
      *
      * @return the object to return instead of the result. For a stage, a stage that completes after the action and
      *     fails if the action throws. For a plain future, a future whose {@code get} returns after the action has run;
      *     since a plain future has no callback, it is also polled every 1 to 50 ms.
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // it is returned
     Object whenComplete(Object result, Class<?> declared, Action action) {
-        if (result instanceof CompletionStage<?> stage) {
-            CompletionStage<?> after = stage.whenComplete((value, failure) -> action.accept(value, unwrapped(failure)))
-                    .thenApply(value -> value); // cancelling the whenComplete stage itself would skip the action
+        return whenComplete(result, declared, UnaryOperator.identity(), action);
+    }
+
+    /** @param ordering decorates the executor of an action that leaves an event loop */
+    @SuppressWarnings("FutureReturnValueIgnored") // it is returned
+    Object whenComplete(Object result, Class<?> declared, UnaryOperator<Executor> ordering, Action action) {
+        // The caller of a plain future blocks, which would keep its event loop from completing a stage.
+        if (result instanceof CompletionStage<?> stage && (declared != Future.class || EventLoop.current() == null)) {
+            CompletionStage<?> after = stage.handle((value, failure) -> act(ordering, action, value, failure))
+                    .thenCompose(acted -> acted); // cancelling this stage does not skip the action
             return declared.isInstance(after) ? after : after.toCompletableFuture();
         }
         Future<?> future = (Future<?>) result;
@@ -49,6 +59,17 @@ final class AsyncCompletions implements AutoCloseable {
             watch(watched, MIN_POLL_MILLIS);
         }
         return watched;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // it is returned
+    private static CompletionStage<@Nullable Object> act(
+            UnaryOperator<Executor> ordering, Action action, @Nullable Object value, @Nullable Throwable failure) {
+        CompletableFuture<?> outcome =
+                failure == null ? CompletableFuture.completedFuture(value) : CompletableFuture.failedFuture(failure);
+        Invocation step =
+                () -> outcome.whenComplete((sameValue, sameFailure) -> action.accept(value, unwrapped(failure)));
+        EventLoop loop = EventLoop.current();
+        return loop == null ? Stages.of(step) : loop.offload(ordering.apply(loop::runOnPool), step);
     }
 
     /** Recognizes EJB's {@code AsyncResult}, which passes a value to the container and supports only {@code get()}. */

@@ -12,8 +12,6 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import javax.cache.annotation.CacheDefaults;
 import javax.cache.annotation.CacheKey;
 import javax.cache.annotation.CacheKeyGenerator;
@@ -45,7 +43,7 @@ final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
     private final boolean generatedName;
     private final Class<? extends CacheKeyGenerator> keyGenerator;
     private final Class<? extends CacheResolverFactory> resolverFactory;
-    private final boolean asynchronous;
+    private final ResultType resultType;
     private final @Nullable ComputeOnce once;
 
     /** The union of the attributes of the four annotations. */
@@ -90,8 +88,7 @@ final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
         this.resolverFactory = attributes.resolverFactory == CacheResolverFactory.class && defaults != null
                 ? defaults.cacheResolverFactory()
                 : attributes.resolverFactory;
-        this.asynchronous = Future.class.isAssignableFrom(method.getReturnType())
-                || CompletionStage.class.isAssignableFrom(method.getReturnType());
+        this.resultType = ResultType.of(method.getReturnType());
         this.once = method.getAnnotation(ComputeOnce.class);
     }
 
@@ -247,9 +244,12 @@ final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
         return attributes.filter;
     }
 
-    /** Returns whether the declared return type is a {@code Future} or {@code CompletionStage}. */
+    ResultType resultType() {
+        return resultType;
+    }
+
     boolean isAsynchronous() {
-        return asynchronous;
+        return resultType != ResultType.VALUE;
     }
 
     @Nullable
@@ -261,7 +261,7 @@ final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
     Type genericValueType() {
         Type type =
                 valuePosition >= 0 ? method.getGenericParameterTypes()[valuePosition] : method.getGenericReturnType();
-        if (valuePosition < 0 && asynchronous) {
+        if (valuePosition < 0 && isAsynchronous()) {
             type = type instanceof ParameterizedType future ? future.getActualTypeArguments()[0] : Object.class;
         }
         return type;

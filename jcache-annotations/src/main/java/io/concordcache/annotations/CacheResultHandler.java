@@ -26,6 +26,7 @@ final class CacheResultHandler<A extends Annotation> {
     private final AsyncCompletions completions;
     private final SingleFlight flights;
     private final OutagePolicy outages;
+    private final AsyncCalls<A> calls;
     private final AtomicBoolean warnedOfRefresh = new AtomicBoolean();
 
     CacheResultHandler(ResolvedMethod<A> resolved, Shared shared) {
@@ -35,6 +36,7 @@ final class CacheResultHandler<A extends Annotation> {
         this.completions = shared.completions;
         this.flights = shared.flights;
         this.outages = shared.outages;
+        this.calls = new AsyncCalls<>(resolved, transactions, completions.order);
     }
 
     /** Records whether the method has been invoked. */
@@ -53,11 +55,13 @@ final class CacheResultHandler<A extends Annotation> {
         }
     }
 
-    /**
-     * Handles a call. Falls back to running the method only if the cache failed before the method ran.
-     */
     @Nullable
     Object result(CallContext<A> call, Invocation invocation) throws Exception {
+        return method.isAsynchronous() ? calls.call(call, invocation, this::handle) : handle(call, invocation);
+    }
+
+    /** Falls back to running the method only if the cache failed before the method ran. */
+    private @Nullable Object handle(CallContext<A> call, Invocation invocation) throws Exception {
         GeneratedCacheKey key;
         try {
             key = resolved.key(call);
@@ -81,10 +85,10 @@ final class CacheResultHandler<A extends Annotation> {
             return result;
         }
         CompletionStage<?> following = (CompletionStage<?>) result;
-        return SingleFlight.stage(() -> following)
+        return Stages.of(() -> following)
                 .exceptionallyCompose(failure ->
                         !tracked.hasRun && outages.tolerates(AsyncCompletions.unwrapped(failure), resolved.meter)
-                                ? SingleFlight.stage(invocation::proceed)
+                                ? Stages.of(invocation)
                                 : CompletableFuture.failedFuture(failure));
     }
 

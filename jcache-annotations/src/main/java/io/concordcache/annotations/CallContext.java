@@ -3,8 +3,10 @@ package io.concordcache.annotations;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Set;
+import java.util.function.Supplier;
 import javax.cache.annotation.CacheInvocationParameter;
 import javax.cache.annotation.CacheKeyInvocationContext;
+import javax.cache.annotation.GeneratedCacheKey;
 import org.jspecify.annotations.Nullable;
 
 /** The invocation context of one call, as passed to key generators and resolvers. */
@@ -12,12 +14,44 @@ final class CallContext<A extends Annotation> implements CacheKeyInvocationConte
     private final CacheMethod<A> method;
     private final Object target;
     private final @Nullable Object[] arguments;
+    private final @Nullable GeneratedCacheKey knownKey;
+    private final @Nullable UnstorableKeyException keyFailure;
 
-    /** @param arguments not copied; the key and the cache are resolved before anything can modify them */
+    /** @param arguments not copied; the key is generated before anything can modify them */
     CallContext(CacheMethod<A> method, Object target, @Nullable Object[] arguments) {
+        this(method, target, arguments, null, null);
+    }
+
+    private CallContext(
+            CacheMethod<A> method,
+            Object target,
+            @Nullable Object[] arguments,
+            @Nullable GeneratedCacheKey knownKey,
+            @Nullable UnstorableKeyException keyFailure) {
         this.method = method;
         this.target = target;
         this.arguments = arguments;
+        this.knownKey = knownKey;
+        this.keyFailure = keyFailure;
+    }
+
+    /** Returns this call with the outcome of its key generation. */
+    CallContext<A> withKey(Supplier<GeneratedCacheKey> generation) {
+        try {
+            return new CallContext<>(method, target, arguments, generation.get(), null);
+        } catch (UnstorableKeyException e) {
+            return new CallContext<>(method, target, arguments, null, e);
+        }
+    }
+
+    @Nullable
+    GeneratedCacheKey knownKey() {
+        return knownKey;
+    }
+
+    @Nullable
+    UnstorableKeyException keyFailure() {
+        return keyFailure;
     }
 
     private record Parameter(

@@ -6,9 +6,11 @@ import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.Eviction;
 import java.lang.annotation.Annotation;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.annotation.GeneratedCacheKey;
@@ -20,16 +22,32 @@ final class PutRemoveHandler<A extends Annotation> {
     private final CacheMethod<A> method;
     private final TransactionScopes transactions;
     private final AsyncCompletions completions;
+    private final AsyncCalls<A> calls;
 
     PutRemoveHandler(ResolvedMethod<A> resolved, TransactionScopes transactions, AsyncCompletions completions) {
         this.resolved = resolved;
         this.method = resolved.method;
         this.transactions = transactions;
         this.completions = completions;
+        this.calls = new AsyncCalls<>(resolved, transactions, completions.order);
     }
 
     @Nullable
     Object put(CallContext<A> context, Invocation invocation) throws Exception {
+        return calls.call(context, invocation, this::handlePut);
+    }
+
+    @Nullable
+    Object remove(CallContext<A> context, Invocation invocation) throws Exception {
+        return calls.call(context, invocation, this::handleRemove);
+    }
+
+    @Nullable
+    Object reload(CallContext<A> context, Invocation invocation) throws Exception {
+        return calls.call(context, invocation, this::handleReload);
+    }
+
+    private @Nullable Object handlePut(CallContext<A> context, Invocation invocation) throws Exception {
         Object value = context.argument(method.valuePosition());
         Change change = new Change(context);
         return change.around(invocation, result -> {
@@ -43,8 +61,7 @@ final class PutRemoveHandler<A extends Annotation> {
         });
     }
 
-    @Nullable
-    Object remove(CallContext<A> context, Invocation invocation) throws Exception {
+    private @Nullable Object handleRemove(CallContext<A> context, Invocation invocation) throws Exception {
         Change change = new Change(context);
         return change.around(invocation, result -> {
             try {
@@ -58,8 +75,7 @@ final class PutRemoveHandler<A extends Annotation> {
     }
 
     /** Such a method may itself update the data source, so a value that is cached concurrently may be older. */
-    @Nullable
-    Object reload(CallContext<A> context, Invocation invocation) throws Exception {
+    private @Nullable Object handleReload(CallContext<A> context, Invocation invocation) throws Exception {
         Change change = new Change(context);
         Cache<?, ?> exceptions = resolved.exceptionResolver == null
                 ? null
@@ -252,13 +268,19 @@ final class PutRemoveHandler<A extends Annotation> {
                 throw e;
             }
             if (result != null && method.isAsynchronous()) {
-                return completions.whenComplete(result, method.getMethod().getReturnType(), (value, failure) -> {
-                    if (failure == null) {
-                        action.accept(value);
-                    } else {
-                        afterFailure(failure, action);
-                    }
-                });
+                UnaryOperator<Executor> ordering =
+                        threads -> completions.order.forChange(method.getCacheName(), key, threads);
+                return completions.whenComplete(
+                        result, method.getMethod().getReturnType(), ordering, (value, failure) -> {
+                            if (failure == null) {
+                                action.accept(value);
+                            } else if (failure instanceof SingleFlight.AbandonedException) {
+                                // A cancelled method may have changed the data source.
+                                target.applyAnnotation(key, this::invalidate, () -> remove(target, null));
+                            } else {
+                                afterFailure(failure, action);
+                            }
+                        });
             }
             action.accept(result);
             return result;

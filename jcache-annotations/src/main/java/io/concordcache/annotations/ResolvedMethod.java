@@ -12,6 +12,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.annotation.CacheKeyGenerator;
@@ -41,16 +42,29 @@ final class ResolvedMethod<A extends Annotation> {
     ResolvedMethod(
             CacheMethod<A> method, Components components, CacheResolverFactory namedCaches, MethodMeters meters) {
         this.method = method;
-        CacheResolverFactory factory = method.resolverFactory() == CacheResolverFactory.class
+        Supplier<CacheResolverFactory> factories = () -> method.resolverFactory() == CacheResolverFactory.class
                 ? namedCaches
                 : components.get(method.resolverFactory());
         generator = method.keyGenerator() == CacheKeyGenerator.class ? null : components.get(method.keyGenerator());
-        resolver = requireResult(factory.getCacheResolver(method), factory, "getCacheResolver");
-        exceptionResolver = method.cachesExceptions()
-                ? requireResult(
-                        factory.getExceptionCacheResolver(asCacheResultMethod()), factory, "getExceptionCacheResolver")
-                : null;
+        if (method.isAsynchronous()) {
+            resolver = new LazyResolver(() -> resolverOf(factories.get()));
+            exceptionResolver =
+                    method.cachesExceptions() ? new LazyResolver(() -> exceptionResolverOf(factories.get())) : null;
+        } else {
+            CacheResolverFactory factory = factories.get();
+            resolver = resolverOf(factory);
+            exceptionResolver = method.cachesExceptions() ? exceptionResolverOf(factory) : null;
+        }
         meter = meters.meterOf(method);
+    }
+
+    private CacheResolver resolverOf(CacheResolverFactory factory) {
+        return requireResult(factory.getCacheResolver(method), factory, "getCacheResolver");
+    }
+
+    private CacheResolver exceptionResolverOf(CacheResolverFactory factory) {
+        return requireResult(
+                factory.getExceptionCacheResolver(asCacheResultMethod()), factory, "getExceptionCacheResolver");
     }
 
     @SuppressWarnings("unchecked") // only @CacheResult has an exception cache
@@ -66,7 +80,35 @@ final class ResolvedMethod<A extends Annotation> {
         return answer;
     }
 
+    boolean wasOpened() {
+        return declaredTo != null;
+    }
+
+    boolean hasDefaultKeys() {
+        return generator == null;
+    }
+
+    /** Generates the key now, for a call that is handled later. */
+    CallContext<A> withKey(CallContext<A> call) {
+        return method.kind() == Kind.REMOVE_ALL ? call : call.withKey(() -> key(call));
+    }
+
+    /** Returns whether the arguments of a default key were modified after {@link #withKey}. */
+    boolean hasKeyChanged(CallContext<A> call) {
+        GeneratedCacheKey known = call.knownKey();
+        return known != null && hasDefaultKeys() && !known.equals(generateKey(call));
+    }
+
     GeneratedCacheKey key(CallContext<A> call) {
+        UnstorableKeyException failure = call.keyFailure();
+        if (failure != null) {
+            throw failure;
+        }
+        GeneratedCacheKey known = call.knownKey();
+        return known == null ? generateKey(call) : known;
+    }
+
+    private GeneratedCacheKey generateKey(CallContext<A> call) {
         return generator == null
                 ? defaultKey(call)
                 : requireResult(generator.generateCacheKey(call), generator, "generateCacheKey");

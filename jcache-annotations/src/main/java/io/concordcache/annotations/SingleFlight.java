@@ -6,7 +6,6 @@ import java.nio.channels.ClosedByInterruptException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,10 +57,10 @@ final class SingleFlight {
     }
 
     /**
-     * Replaces a failure that an interrupt of the computing thread may have caused, so that waiters retry instead of
-     * failing.
+     * Reports a cancelled subscription, or replaces a failure that an interrupt of the computing thread may have caused,
+     * so that waiters retry instead of failing.
      */
-    private static final class AbandonedException extends Exception {
+    static final class AbandonedException extends Exception {
         private static final long serialVersionUID = 1;
     }
 
@@ -177,7 +176,7 @@ final class SingleFlight {
         Flight other = flights.putIfAbsent(place, mine);
         if (other != null) {
             if (other.isMine() || waits >= MAX_WAITS) {
-                return stage(search::compute);
+                return Stages.of(search::compute);
             }
             // Decided now, while the method can still run in its caller's thread. A later removal is concurrent with
             // this call.
@@ -208,7 +207,7 @@ final class SingleFlight {
                 .copy()
                 .orTimeout(once.deadlineMillis(), TimeUnit.MILLISECONDS)
                 // Async, to keep this work off the JDK's single timeout thread.
-                .handleAsync((computed, failure) -> stage(() -> {
+                .handleAsync((computed, failure) -> Stages.of(() -> {
                     if (!leader.result.isDone()) {
                         return search.compute();
                     }
@@ -222,17 +221,6 @@ final class SingleFlight {
                             : runStage(place, once, search, waits + 1);
                 }))
                 .thenCompose(stage -> stage);
-    }
-
-    /** Returns the call's stage: a failed stage if the call throws, or a stage of null if it returns null. */
-    @SuppressWarnings("unchecked") // values are objects
-    static CompletionStage<@Nullable Object> stage(Callable<@Nullable Object> call) {
-        try {
-            Object stage = call.call();
-            return stage == null ? CompletableFuture.completedFuture(null) : (CompletionStage<@Nullable Object>) stage;
-        } catch (Exception e) {
-            return CompletableFuture.failedFuture(e);
-        }
     }
 
     private static @Nullable Object computeWithClusterLock(FlightKey place, ComputeOnce once, Loader search)

@@ -30,6 +30,16 @@ class ArchitectureTest {
                     "javax.naming..",
                     "jakarta..",
                     "org.jspecify..",
+                    "io.smallrye.mutiny..",
+                    "io.vertx.core",
                     "io.concordcache.transactions",
                     "io.concordcache.annotations..");
+
+    @ArchTest
+    static final ArchRule MUTINY_AND_VERTX_ARE_OPTIONAL = noClasses()
+            .that()
+            .haveNameNotMatching(".*\\.(Mutiny|Vertx).*")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.smallrye..", "io.vertx..");
 }

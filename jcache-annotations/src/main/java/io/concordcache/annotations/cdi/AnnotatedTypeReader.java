@@ -78,9 +78,7 @@ final class AnnotatedTypeReader {
         for (Method method : face.getDeclaredMethods()) {
             for (Kind kind : Kind.values()) {
                 if (method.isAnnotationPresent(kind.annotation()) && !isAnnotated(type, method)) {
-                    ignored.add(MethodNames.of(method) + ": " + kind
-                            + " on an interface has no effect, since interface annotations"
-                            + " are not inherited; put it on the method in " + type.getName());
+                    ignored.add(IneffectiveAnnotations.onInterface(MethodNames.of(method), kind, type.getName()));
                 }
             }
         }

@@ -10,7 +10,9 @@ import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
 import jakarta.enterprise.inject.spi.DeploymentException;
 import jakarta.enterprise.inject.spi.Extension;
 import jakarta.enterprise.inject.spi.ProcessAnnotatedType;
+import jakarta.enterprise.inject.spi.ProcessInjectionTarget;
 import jakarta.enterprise.inject.spi.ProcessManagedBean;
+import jakarta.enterprise.inject.spi.ProcessProducer;
 import jakarta.enterprise.inject.spi.WithAnnotations;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -24,6 +26,7 @@ public class CacheAnnotationsExtension implements Extension {
     private static final System.Logger LOG = System.getLogger(CacheAnnotationsExtension.class.getName());
 
     private final Set<String> problems = new LinkedHashSet<>();
+    private final IneffectiveAnnotations ineffective = new IneffectiveAnnotations();
 
     /** Called by the container. */
     public CacheAnnotationsExtension() {}
@@ -41,7 +44,9 @@ public class CacheAnnotationsExtension implements Extension {
     void bind(
             @Observes @WithAnnotations({CacheResult.class, CachePut.class, CacheRemove.class, CacheRemoveAll.class})
                     ProcessAnnotatedType<?> event) {
-        Set<String> affected = MethodRules.affected(AnnotatedTypeReader.of(event.getAnnotatedType()));
+        ClassModel type = AnnotatedTypeReader.of(event.getAnnotatedType());
+        ineffective.addClass(type);
+        Set<String> affected = MethodRules.affected(type);
         if (!affected.isEmpty()) {
             event.configureAnnotatedType()
                     .filterMethods(method -> AnnotatedTypeReader.isDeclaredByClass(method.getJavaMember())
@@ -54,9 +59,34 @@ public class CacheAnnotationsExtension implements Extension {
     void check(@Observes ProcessManagedBean<?> event) {
         ClassModel type = AnnotatedTypeReader.of(event.getAnnotatedBeanClass());
         problems.addAll(MethodRules.check(type));
-        for (String ignored : AnnotatedTypeReader.ignoredAnnotationWarnings(
-                event.getAnnotatedBeanClass().getJavaClass())) {
-            LOG.log(System.Logger.Level.WARNING, ignored);
+        Class<?> beanClass = event.getAnnotatedBeanClass().getJavaClass();
+        addManagedClass(beanClass);
+        ineffective.addBean(type);
+        ineffective.addWarnings(AnnotatedTypeReader.ignoredAnnotationWarnings(beanClass));
+    }
+
+    /** Components such as servlets and message-driven beans are intercepted although they are not beans. */
+    void addComponent(@Observes ProcessInjectionTarget<?> event) {
+        addManagedClass(event.getAnnotatedType().getJavaClass());
+    }
+
+    private void addManagedClass(Class<?> type) {
+        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+            ineffective.addManagedClass(each.getName());
+        }
+    }
+
+    /** The class of a produced object is usually not discovered. */
+    void addProduct(@Observes ProcessProducer<?, ?> event, BeanManager beans) {
+        if (event.getAnnotatedMember().getBaseType() instanceof Class<?> type
+                && !type.isInterface()
+                && !type.isArray()
+                && !type.isPrimitive()) {
+            try {
+                ineffective.addClass(AnnotatedTypeReader.of(beans.createAnnotatedType(type)));
+            } catch (RuntimeException | LinkageError e) {
+                LOG.log(System.Logger.Level.DEBUG, "The annotations of " + type.getName() + " cannot be checked", e);
+            }
         }
     }
 
@@ -68,6 +98,7 @@ public class CacheAnnotationsExtension implements Extension {
         if (!problems.isEmpty()) {
             throw new DeploymentException(String.join(System.lineSeparator(), problems));
         }
+        ineffective.warnings().forEach(warning -> LOG.log(System.Logger.Level.WARNING, warning));
     }
 
     void findTransactions(@Observes AfterDeploymentValidation event) {

@@ -1,5 +1,6 @@
 package io.concordcache.annotations.cdi;
 
+import io.concordcache.annotations.ClassModel;
 import io.concordcache.annotations.MethodRules;
 import jakarta.enterprise.inject.build.compatible.spi.BeanInfo;
 import jakarta.enterprise.inject.build.compatible.spi.BuildCompatibleExtension;
@@ -11,6 +12,8 @@ import jakarta.enterprise.inject.build.compatible.spi.MethodConfig;
 import jakarta.enterprise.inject.build.compatible.spi.Registration;
 import jakarta.enterprise.inject.build.compatible.spi.ScannedClasses;
 import jakarta.enterprise.inject.build.compatible.spi.SkipIfPortableExtensionPresent;
+import jakarta.enterprise.inject.build.compatible.spi.Validation;
+import jakarta.enterprise.lang.model.declarations.ClassInfo;
 import java.util.HashSet;
 import java.util.Set;
 import javax.cache.annotation.CachePut;
@@ -22,6 +25,7 @@ import javax.cache.annotation.CacheResult;
 @SkipIfPortableExtensionPresent(CacheAnnotationsExtension.class)
 public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
     private final Set<String> reported = new HashSet<>();
+    private final IneffectiveAnnotations ineffective = new IneffectiveAnnotations();
 
     /** Called by the container. */
     public CacheAnnotationsLiteExtension() {}
@@ -43,7 +47,9 @@ public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
             withSubtypes = true,
             withAnnotations = {CacheResult.class, CachePut.class, CacheRemove.class, CacheRemoveAll.class})
     public void bind(ClassConfig type) {
-        Set<String> affected = MethodRules.affected(LangModelClassReader.of(type.info()));
+        ClassModel model = LangModelClassReader.of(type.info());
+        ineffective.addClass(model);
+        Set<String> affected = MethodRules.affected(model);
         for (MethodConfig method : type.methods()) {
             if (LangModelClassReader.isDeclaredByClass(method.info())
                     && affected.contains(LangModelClassReader.id(method.info()))) {
@@ -56,11 +62,23 @@ public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
     @Registration(types = Object.class)
     public void check(BeanInfo bean, Messages messages) {
         if (bean.isClassBean()) {
-            for (String problem : MethodRules.check(LangModelClassReader.of(bean.declaringClass()))) {
+            ClassModel model = LangModelClassReader.of(bean.declaringClass());
+            for (ClassInfo each = bean.declaringClass(); each != null; each = each.superClassDeclaration()) {
+                ineffective.addManagedClass(each.name());
+            }
+            ineffective.addBean(model);
+            ineffective.addWarnings(LangModelClassReader.ignoredAnnotationWarnings(bean.declaringClass(), model));
+            for (String problem : MethodRules.check(model)) {
                 if (reported.add(problem)) {
                     messages.error(problem, bean);
                 }
             }
         }
+    }
+
+    /** Warns of the annotations that have no effect. Called by the container. */
+    @Validation
+    public void report(Messages messages) {
+        ineffective.warnings().forEach(messages::warn);
     }
 }

@@ -59,6 +59,29 @@ final class LangModelClassReader {
                 && !method.declaringClass().name().equals("java.lang.Object");
     }
 
+    /** Returns a warning for each annotation on an interface method that has no effect on the implementing class. */
+    static List<String> ignoredAnnotationWarnings(ClassInfo type, ClassModel model) {
+        List<String> ignored = new ArrayList<>();
+        for (MethodInfo method : type.methods()) {
+            if (method.declaringClass().isInterface() && !isAnnotated(model, method)) {
+                annotations(method)
+                        .forEach(each ->
+                                ignored.add(IneffectiveAnnotations.onInterface(id(method), each.kind(), type.name())));
+            }
+        }
+        return ignored;
+    }
+
+    /** Ignores the parameter types, which differ for a generic interface. */
+    private static boolean isAnnotated(ClassModel type, MethodInfo ofInterface) {
+        return !type.annotations().isEmpty()
+                || type.methods().stream()
+                        .anyMatch(method -> !method.annotations().isEmpty()
+                                && method.name().equals(ofInterface.name())
+                                && method.parameters().size()
+                                        == ofInterface.parameters().size());
+    }
+
     /** Returns the same id as {@link MethodModel#id}. */
     static String id(MethodInfo method) {
         List<String> types = new ArrayList<>();

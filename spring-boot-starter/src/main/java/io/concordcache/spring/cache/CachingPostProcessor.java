@@ -2,6 +2,7 @@ package io.concordcache.spring.cache;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.node.DetachedContext;
+import io.concordcache.transactions.OffloadExecutor;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,4 +1,4 @@
-package io.concordcache.spring.cache;
+package io.concordcache.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.concordcache.spring.cache;
+package io.concordcache.transactions;
 
 import java.time.Duration;
 import java.util.Queue;
@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A bounded thread pool that an event loop may submit to: {@link #execute} takes no lock. A {@code ThreadPoolExecutor} parks its caller
  * while a worker holds the lock of the queue or of the pool. Idle threads end, so it needs no shutdown. Thread-safe.
  */
-final class OffloadExecutor implements Executor {
+public final class OffloadExecutor implements Executor {
     private final int maxThreads;
     private final Duration keepAlive;
     private final ThreadFactory factory;
@@ -27,7 +27,7 @@ final class OffloadExecutor implements Executor {
 
     private final AtomicInteger threads = new AtomicInteger();
 
-    OffloadExecutor(int maxThreads, Duration keepAlive, ThreadFactory factory) {
+    public OffloadExecutor(int maxThreads, Duration keepAlive, ThreadFactory factory) {
         this.maxThreads = maxThreads;
         this.keepAlive = keepAlive;
         this.factory = factory;

@@ -1,0 +1,123 @@
+package io.concordcache.annotations;
+
+import java.lang.annotation.Annotation;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.cache.CacheException;
+import javax.cache.annotation.CacheResolverFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adapts the calls of one method to its handler, which blocks and knows only values and futures. For a caller on an event loop the handler runs
+ * elsewhere, while the key generator, the method and the caller's continuation stay on the loop. Thread-safe.
+ */
+final class AsyncCalls<A extends Annotation> {
+    interface Handler<A extends Annotation> {
+        @Nullable
+        Object handle(CallContext<A> call, Invocation invocation) throws Exception;
+    }
+
+    private final ResolvedMethod<A> resolved;
+    private final CacheMethod<A> method;
+    private final TransactionScopes transactions;
+    private final OffloadOrder order;
+
+    /** Whether the method runs whatever the cache holds, and before it is changed. Its invocation then need not be deferred. */
+    private final boolean runsFirst;
+
+    AsyncCalls(ResolvedMethod<A> resolved, TransactionScopes transactions, OffloadOrder order) {
+        this.resolved = resolved;
+        this.method = resolved.method;
+        this.transactions = transactions;
+        this.order = order;
+        this.runsFirst = method.kind() != Kind.RESULT && method.afterInvocation();
+    }
+
+    @Nullable
+    Object call(CallContext<A> call, Invocation invocation, Handler<A> handler) throws Exception {
+        return switch (method.resultType()) {
+            case VALUE, FUTURE -> handler.handle(call, invocation);
+            case STAGE -> stage(call, invocation, handler);
+            case UNI -> lazy(call, invocation, handler);
+            case MULTI -> method.kind() == Kind.RESULT ? invocation.proceed() : lazy(call, invocation, handler);
+        };
+    }
+
+    private @Nullable Object stage(CallContext<A> call, Invocation invocation, Handler<A> handler) throws Exception {
+        EventLoop loop = loopToLeave();
+        if (loop == null) {
+            return handler.handle(call, invocation);
+        }
+        CallContext<A> keyed = resolved.withKey(call);
+        // A removal cannot be deferred for a cache that fails to open, so the method must then not run.
+        if (runsFirst && resolved.wasOpened()) {
+            Invocation outcome = runNow(invocation);
+            return loop.offload(threads(loop, keyed), () -> handler.handle(keyed, outcome));
+        }
+        return offload(loop, keyed, deferred(keyed, invocation), handler);
+    }
+
+    private Object lazy(CallContext<A> call, Invocation invocation, Handler<A> handler) throws Exception {
+        // The application's generator may read the context in which the method runs, which is then the subscriber's.
+        CallContext<A> keyed = runsFirst || resolved.hasDefaultKeys() ? resolved.withKey(call) : call;
+        Invocation source = runsFirst ? runNow(invocation) : deferred(keyed, invocation);
+        MutinyResults.Interception each = subscribe -> {
+            EventLoop loop = loopToLeave();
+            return loop == null
+                    ? handler.handle(keyed, subscribe)
+                    : offload(loop, resolved.withKey(keyed), subscribe, handler);
+        };
+        if (method.resultType() == ResultType.UNI) {
+            return MutinyResults.uni(source, each);
+        }
+        return runsFirst ? MutinyResults.multiThenChange(source, each) : MutinyResults.changeThenMulti(source, each);
+    }
+
+    /** A transaction is bound to its thread, so its calls stay there. */
+    private @Nullable EventLoop loopToLeave() {
+        EventLoop loop = EventLoop.current();
+        return loop == null || transactions.join() != null ? null : loop;
+    }
+
+    private CompletionStage<?> offload(
+            EventLoop loop, CallContext<A> keyed, Invocation invocation, Handler<A> handler) {
+        return loop.offload(threads(loop, keyed), () -> handler.handle(keyed, () -> loop.invoke(invocation)));
+    }
+
+    private Executor threads(EventLoop loop, CallContext<A> keyed) {
+        Executor threads = method.resolverFactory() == CacheResolverFactory.class ? loop::runOnPool : loop::runOnWorker;
+        return method.kind() == Kind.RESULT
+                ? order.forLookup(method.getCacheName(), keyed.knownKey(), threads)
+                : order.forChange(method.getCacheName(), keyed.knownKey(), threads);
+    }
+
+    /** Runs the method, and returns what repeats its outcome. Throws an exception at once unless it changes the cache. */
+    private Invocation runNow(Invocation invocation) throws Exception {
+        try {
+            Object result = invocation.proceed();
+            return () -> result;
+        } catch (Exception e) {
+            if (!method.filter().accepts(e)) {
+                throw e;
+            }
+            return () -> {
+                throw e;
+            };
+        }
+    }
+
+    /** Keeps a method that runs after its call has returned from computing the result of other arguments. */
+    private Invocation deferred(CallContext<A> keyed, Invocation invocation) {
+        AtomicBoolean hasRun = new AtomicBoolean(); // it may modify them itself
+        return () -> {
+            if (!hasRun.get() && resolved.hasKeyChanged(keyed)) {
+                throw new CacheException(
+                        method
+                                + ": a key argument was modified between the call and the deferred run of the method; pass a copy");
+            }
+            hasRun.set(true);
+            return invocation.proceed();
+        };
+    }
+}
