@@ -4,6 +4,7 @@ import io.concordcache.transactions.OffloadExecutor;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -65,14 +66,14 @@ final class EventLoop {
     }
 
     /** Runs a step that returns a stage on the executor. The result completes on this event loop. */
-    CompletableFuture<@Nullable Object> offload(Executor executor, Invocation step) {
+    CompletionStage<@Nullable Object> offload(Executor executor, Invocation step) {
         CompletableFuture<@Nullable Object> result = new LoopFuture<>();
         executor.execute(() -> Stages.relay(step, this::resume, result));
         return result;
     }
 
     /** Runs a method that returns a stage on this event loop. */
-    CompletableFuture<@Nullable Object> invoke(Invocation method) {
+    CompletionStage<@Nullable Object> invoke(Invocation method) {
         CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
         resume(() -> Stages.relay(method, Runnable::run, result));
         return result;

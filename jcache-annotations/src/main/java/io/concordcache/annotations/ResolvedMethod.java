@@ -90,7 +90,7 @@ final class ResolvedMethod<A extends Annotation> {
 
     /** Generates the key now, for a call that is handled later. */
     CallContext<A> withKey(CallContext<A> call) {
-        return method.kind() == Kind.REMOVE_ALL ? call : call.withKey(() -> key(call));
+        return method.kind() == Kind.REMOVE_ALL ? call : call.withKey(() -> knownOrNewKey(call));
     }
 
     /** Returns whether the arguments of a default key were modified after {@link #withKey}. */
@@ -99,7 +99,25 @@ final class ResolvedMethod<A extends Annotation> {
         return known != null && hasDefaultKeys() && !known.equals(generateKey(call));
     }
 
+    /** May open the cache, unlike {@link #withKey}. */
     GeneratedCacheKey key(CallContext<A> call) {
+        GeneratedCacheKey key = knownOrNewKey(call);
+        if (hasDefaultKeys() && (method.kind() != Kind.RESULT || method.skipGet())) {
+            for (int position : method.keyPositions()) {
+                if (LenientRecords.occurIn(call.argument(position))
+                        && !target(call, null).writesThrough()) {
+                    throw MethodKeyGenerator.invalidKeyParameter(
+                            method.toString(),
+                            position,
+                            new KeyTextEncoder.UnstableException(
+                                    "the equals method of a record may ignore or convert a component"));
+                }
+            }
+        }
+        return key;
+    }
+
+    private GeneratedCacheKey knownOrNewKey(CallContext<A> call) {
         UnstorableKeyException failure = call.keyFailure();
         if (failure != null) {
             throw failure;
@@ -124,12 +142,6 @@ final class ResolvedMethod<A extends Annotation> {
             }
             try {
                 KeyTextEncoder.append(text, call.argument(positions[i]));
-                if ((method.kind() != Kind.RESULT || method.skipGet())
-                        && LenientRecords.occurIn(call.argument(positions[i]))
-                        && !target(call, null).writesThrough()) {
-                    throw new KeyTextEncoder.UnstableException(
-                            "the equals method of a record may ignore or convert a component");
-                }
             } catch (KeyTextEncoder.UnstableException e) {
                 throw MethodKeyGenerator.invalidKeyParameter(method.toString(), positions[i], e);
             }

@@ -63,10 +63,14 @@ final class LangModelClassReader {
     static List<String> ignoredAnnotationWarnings(ClassInfo type, ClassModel model) {
         List<String> ignored = new ArrayList<>();
         for (MethodInfo method : type.methods()) {
-            if (method.declaringClass().isInterface() && !isAnnotated(model, method)) {
-                annotations(method)
-                        .forEach(each ->
-                                ignored.add(IneffectiveAnnotations.onInterface(id(method), each.kind(), type.name())));
+            try {
+                if (method.declaringClass().isInterface() && !isAnnotated(model, method)) {
+                    annotations(method)
+                            .forEach(each -> ignored.add(
+                                    IneffectiveAnnotations.onInterface(id(method), each.kind(), type.name())));
+                }
+            } catch (RuntimeException e) {
+                // Weld's model cannot describe the abstract methods of an interface.
             }
         }
         return ignored;
