@@ -117,7 +117,7 @@ public final class CacheHandle<K, V> {
 
     /** Creates the cache even if another node has, because statistics, loaders and listeners are configured on each node. */
     private Cache<K, V> find() {
-        Cache<K, V> open = isOpenInManager() ? manager.getCache(name) : null;
+        Cache<K, V> open = ConcordCacheManager.isOpenIn(manager, name) ? manager.getCache(name) : null;
         if (open != null) {
             return open;
         }
@@ -132,14 +132,5 @@ public final class CacheHandle<K, V> {
             }
             return other;
         }
-    }
-
-    private boolean isOpenInManager() {
-        for (String open : manager.getCacheNames()) {
-            if (open.equals(name)) {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -78,6 +79,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private final ManagerCleanup cleanup;
     private final Map<String, CacheComponents<?, ?>> caches = new ConcurrentHashMap<>();
     private final Set<String> everOpened = ConcurrentHashMap.newKeySet();
+    private final Map<String, Long> openedIds = new ConcurrentHashMap<>();
     private final Set<String> expiringByCode = ConcurrentHashMap.newKeySet();
     private final Map<String, Set<Type>> declaredTypes = new ConcurrentHashMap<>();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -299,6 +301,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         poller.recordBaseline(info);
         cache.applyDefinition(info);
         caches.put(info.definition().name(), cache);
+        openedIds.put(info.definition().name(), info.id());
         poller.add(this);
     }
 
@@ -375,7 +378,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         checkOpen();
         Objects.requireNonNull(keyType, "the key type is null");
         Objects.requireNonNull(valueType, "the value type is null");
-        Cache<?, ?> cache = open(cacheName, this::applySettings);
+        Cache<?, ?> cache = openOrCreateDeclared(cacheName, keyType, valueType);
         if (cache == null) {
             return null;
         }
@@ -396,7 +399,20 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     @SuppressWarnings({"unchecked", "NullAway"}) // the caller chooses the types; the interface specifies null
     public <K, V> Cache<K, V> getCache(String cacheName) {
         checkOpen();
-        return (Cache<K, V>) open(cacheName, this::applySettings);
+        return (Cache<K, V>) openOrCreateDeclared(cacheName, Object.class, Object.class);
+    }
+
+    private <K, V> @Nullable Cache<?, ?> openOrCreateDeclared(String cacheName, Class<K> keyType, Class<V> valueType) {
+        Cache<?, ?> cache = open(cacheName, this::applySettings);
+        if (cache != null || !settings.declaredCaches().contains(cacheName)) {
+            return cache;
+        }
+        synchronized (caches) {
+            CacheComponents<?, ?> meanwhile = caches.get(cacheName);
+            return meanwhile != null
+                    ? meanwhile.facade
+                    : createCache(cacheName, new MutableConfiguration<K, V>().setTypes(keyType, valueType));
+        }
     }
 
     /**
@@ -497,10 +513,53 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         }
     }
 
+    /**
+     * Returns the names of the open and the declared caches, and of those in the store that {@link #getCache} can open, unless they
+     * need a loader or writer. As JSR-107 requires, a cache that was closed here is left out. Blocks; omits the store's caches if it does not respond.
+     */
     @Override
     public Iterable<String> getCacheNames() {
+        return Collections.unmodifiableSet(listedNames());
+    }
+
+    /** Returns the names of the caches that are open in this manager. Does not block. */
+    public Set<String> openCacheNames() {
         checkOpen();
-        return Collections.unmodifiableSet(Set.copyOf(caches.keySet()));
+        return Set.copyOf(caches.keySet());
+    }
+
+    private Set<String> listedNames() {
+        Set<String> names = new TreeSet<>(openCacheNames());
+        settings.declaredCaches().stream()
+                .filter(name -> !openedIds.containsKey(name))
+                .forEach(names::add);
+        try {
+            for (CacheInfo info : store().caches()) {
+                String name = info.definition().name();
+                if (!Objects.equals(openedIds.get(name), info.id()) && opensCompletely(info.definition())) {
+                    names.add(name);
+                }
+            }
+        } catch (StoreException e) {
+            Log.of(ConcordCacheManager.class).debug("The caches of the store cannot be listed", e);
+        }
+        return names;
+    }
+
+    /** Frameworks open every listed cache, and programs skip {@code createCache} for one, which would lose its loader or writer. */
+    private boolean opensCompletely(CacheDefinition definition) {
+        Map<String, String> attributes = definition.attributes();
+        try {
+            var unusedKey = type(definition.name(), attributes.get(DefinitionTranslator.KEY_TYPE));
+            var unusedValue = type(definition.name(), attributes.get(DefinitionTranslator.VALUE_TYPE));
+        } catch (CacheException e) {
+            return false; // a cache of another application
+        }
+        return attributes.containsKey(DefinitionTranslator.KEY_TYPE)
+                && !attributes.containsKey(CacheProperty.CREATED_WITH)
+                && DefinitionTranslator.isByRule(definition)
+                && !CacheDefinition.isReserved(definition.name())
+                && !(definition.isPartitioned() && store().metrics().member() != null);
     }
 
     /** Destroys a cache for all nodes, regardless of which one created it. Does nothing if there is no such cache. */
@@ -522,6 +581,9 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private CacheComponents<?, ?> existing(String cacheName) {
         checkOpen();
         Objects.requireNonNull(cacheName, "the cache name is null");
+        if (!caches.containsKey(cacheName) && listedNames().contains(cacheName)) {
+            var unused = getCache(cacheName);
+        }
         CacheComponents<?, ?> cache = caches.get(cacheName);
         if (cache == null) {
             throw new CacheException("cache '" + cacheName + "' is not open in this cache manager");
@@ -550,6 +612,15 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         public ConcordSettings settings() {
             return settings;
         }
+
+        Set<String> openNames() {
+            return openCacheNames();
+        }
+    }
+
+    /** Also works through a container's proxy of the manager. */
+    static boolean isOpenIn(CacheManager manager, String cacheName) {
+        return ((BorrowedStore) manager.unwrap(StoreHolder.class)).openNames().contains(cacheName);
     }
 
     void unregister(CacheComponents<?, ?> cache) {

@@ -5,8 +5,10 @@ import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.ManagerUri;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.node.NodeRegistry;
+import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.StoreSettings;
 import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.StoreUnavailableException;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.net.URI;
@@ -162,6 +164,12 @@ public final class ConcordCachingProvider implements CachingProvider {
                     NodeRegistry.open(uri, ownerOfStore(uri, loader, settings.node()), settings.node());
             return new ConcordCacheManager(this, uri, loader, properties, settings, new PendingStore(node));
         } catch (StartException e) {
+            // A client that starts without servers fails only if one refuses it, which a retry does not cure.
+            if (e.getCause() instanceof StoreUnavailableException
+                    && settings.node() instanceof ClientSettings client
+                    && !client.startWithoutServers()) {
+                throw new CacheUnavailableException(String.valueOf(e.getMessage()), e);
+            }
             throw new CacheException(e.getMessage(), e);
         }
     }

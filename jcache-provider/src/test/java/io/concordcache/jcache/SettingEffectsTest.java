@@ -149,6 +149,7 @@ class SettingEffectsTest {
                         "caches.e.management",
                         "true",
                         (manager, own) -> configurationOf(manager, "e").isManagementEnabled()),
+                new Probe("caches.q.declared", "true", (manager, own) -> manager.getCache("q") != null),
                 new Probe("caches.f.near-cache", "off", (manager, own) -> nearEntries(manager, "f")),
                 new Probe("caches.g.near-cache-max-entries", "2", (manager, own) -> nearEntries(manager, "g")),
                 new Probe("caches.h.marshaller", "json", (manager, own) -> storedBytes(manager, "h")),

@@ -77,7 +77,7 @@ public class ConcordAutoConfiguration {
     /** Covers the caches that beans have created through JCache. */
     @Bean
     SmartInitializingSingleton concordChecksCacheVariables(ConcordCacheManager manager, CacheVariableCheck variables) {
-        return () -> manager.getCacheNames().forEach(variables::check);
+        return () -> manager.openCacheNames().forEach(variables::check);
     }
 
     @Bean

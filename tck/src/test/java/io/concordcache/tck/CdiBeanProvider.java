@@ -9,8 +9,7 @@ import manager.UsingDefaultCacheNameBlogManagerImpl;
 
 /**
  * Provides the TCK's beans from a CDI container. They are listed explicitly because they have no scope and are not
- * discovered. The system property {@code jcache.annotations.create-caches} creates their caches on demand, as the TCK
- * expects.
+ * discovered.
  */
 public final class CdiBeanProvider implements BeanProvider {
     private final SeContainer container = SeContainerInitializer.newInstance()

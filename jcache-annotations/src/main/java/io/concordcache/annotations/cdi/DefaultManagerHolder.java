@@ -1,7 +1,9 @@
 package io.concordcache.annotations.cdi;
 
+import io.concordcache.transactions.CacheFailures;
 import java.util.Properties;
 import java.util.UUID;
+import javax.cache.CacheException;
 import javax.cache.CacheManager;
 import javax.cache.Caching;
 import javax.cache.spi.CachingProvider;
@@ -19,7 +21,7 @@ public final class DefaultManagerHolder {
     DefaultManagerHolder() {}
 
     /** Opens the manager at the first call, and again if the application has closed it. */
-    CacheManager get() {
+    synchronized CacheManager get() {
         CacheManager known = manager;
         if (known != null && (isClosed || !known.isClosed())) {
             return known;
@@ -32,8 +34,17 @@ public final class DefaultManagerHolder {
             properties.putAll(defaults);
         }
         properties.setProperty(OPENED_BY, id);
-        CacheManager opened =
-                provider.getCacheManager(provider.getDefaultURI(), provider.getDefaultClassLoader(), properties);
+        CacheManager opened;
+        try {
+            opened = provider.getCacheManager(provider.getDefaultURI(), provider.getDefaultClassLoader(), properties);
+        } catch (CacheException e) {
+            if (!CacheFailures.isOutage(e)) {
+                throw e;
+            }
+            // The application is running already, so this is an outage like any other.
+            properties.setProperty("concord.start-without-servers", "true");
+            opened = provider.getCacheManager(provider.getDefaultURI(), provider.getDefaultClassLoader(), properties);
+        }
         manager = opened;
         if (isClosed) {
             close();

@@ -43,7 +43,7 @@ public final class BeanReducer {
         this.bean = bean;
     }
 
-    /** @throws IllegalArgumentException if no state identifies the bean; the message says why */
+    /** Returns the state, or throws an {@link IllegalArgumentException} that says why none identifies the bean. */
     public static BeanState reduce(Object bean) {
         BeanLayout layout = BeanLayout.of(bean.getClass());
         if (layout == null) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class LenientRecords {
     private LenientRecords() {}
 
-    /** @param parameter must have a key text, which rules out cycles */
+    /** Searches a parameter. It must have a key text, which rules out cycles */
     public static boolean occurIn(@Nullable Object parameter) {
         if (parameter instanceof Optional<?> optional) {
             return occurIn(optional.orElse(null));

@@ -12,6 +12,9 @@ import jakarta.enterprise.inject.se.SeContainer;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.enterprise.inject.spi.Extension;
 import jakarta.inject.Inject;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import javax.cache.CacheManager;
 import javax.cache.Caching;
 import javax.cache.annotation.CacheResult;
@@ -109,6 +112,21 @@ class DefaultManagerTest {
     @Test
     void aDefaultManagerThatTheApplicationOpenedStaysOpen() {
         assertUses(Caching.getCachingProvider().getCacheManager(), Container.WELD.start(Quotes.class));
+    }
+
+    @Test
+    void methodsRunIfNoServerRespondsAtTheFirstCall() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+                SeContainer started = Container.WELD.start(Quotes.class)) {
+            System.setProperty("concord.servers", "127.0.0.1:" + silent.getLocalPort());
+            System.setProperty("concord.operation-timeout", "300ms");
+            Quotes quotes = started.select(Quotes.class).get();
+            assertThat(quotes.quote("tea")).isEqualTo("tea1");
+            assertThat(quotes.quote("tea")).isEqualTo("tea2");
+        } finally {
+            System.clearProperty("concord.servers");
+            System.clearProperty("concord.operation-timeout");
+        }
     }
 
     private static void assertUses(CacheManager own, SeContainer started) {

@@ -80,6 +80,24 @@ public record ConcordSettings(
                 Objects.requireNonNull(first(layers, CacheSettingsLayer::marshaller)));
     }
 
+    /** Returns the names of the caches that are {@code declared}. Hibernate, sessions and feature flags create their own. */
+    public List<String> declaredCaches() {
+        return caches.stream()
+                .filter(CacheSettingsLayer::isForOneCache)
+                .map(CacheSettingsLayer::pattern)
+                .filter(name ->
+                        !CacheDefinition.isRegion(name) && !CacheDefinition.isReserved(name) && isDeclared(name))
+                .toList();
+    }
+
+    boolean isDeclared(String cacheName) {
+        return matchingLayers(cacheName)
+                .map(layer -> SettingTable.cacheKey(layer.pattern(), SettingTable.DECLARED))
+                .flatMap(key -> effective.stream().filter(each -> each.key().equals(key)))
+                .limit(1)
+                .anyMatch(each -> Boolean.parseBoolean(each.shown()));
+    }
+
     /**
      * Returns the class filter for the keys and values of one cache.
      *

@@ -49,6 +49,10 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
     static ConcordUri parse(URI uri) {
         boolean isOwn = SCHEME.equalsIgnoreCase(uri.getScheme());
         if (!isOwn && !uri.toString().startsWith(FILE) && !uri.toString().startsWith(JAR)) {
+            if (uri.toString().endsWith(".xml")) {
+                throw new ConfigurationException("the cache manager's URI " + show(uri)
+                        + " is not a Concord URI, and its file" + ConfigFile.NOT_XML);
+            }
             throw new ConfigurationException(
                     "the cache manager's URI " + show(uri) + " is not a Concord URI; write " + FORMS);
         }

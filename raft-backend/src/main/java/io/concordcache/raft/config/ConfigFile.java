@@ -49,6 +49,11 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * is not converted. Anchors, aliases and tags are rejected, so that a small file cannot expand into a large one.
  */
 final class ConfigFile {
+    static final String NOT_XML =
+            " is XML, like the configuration of Ehcache, Hazelcast or Infinispan, but Concord reads YAML;"
+                    + " docs/migration.md has the equivalent settings";
+
+    private static final Pattern XML = Pattern.compile("\\s*+<[?!\\w]");
     private static final int MAX_BYTES = 1 << 20;
     private static final int MAX_DEPTH = 16;
     /** The start of a line up to its value. A no-break space there is never part of a value. */
@@ -149,7 +154,11 @@ final class ConfigFile {
                     file + " is larger than 1MB, the limit for a configuration file; name another file");
         }
         try {
-            return new ConfigFile(file, TextFile.decodeLeniently(bytes)).document();
+            TextFile.Content content = TextFile.decodeLeniently(bytes);
+            if (XML.matcher(content.text()).lookingAt()) {
+                throw new ConfigurationException(file + NOT_XML);
+            }
+            return new ConfigFile(file, content).document();
         } catch (CharacterCodingException e) {
             throw new ConfigurationException(file + " is neither UTF-8 nor UTF-16; save it as UTF-8", e);
         } catch (MarkedYamlEngineException e) {

@@ -325,7 +325,8 @@ final class SettingTable {
                     SettingType.members().orWord("none", null),
                     null,
                     "The servers that this JVM connects to as a client. Equivalent to the URI"
-                            + " `concord://host:port,host:port`. A subset is enough; the client discovers the others.")
+                            + " `concord://host:port,host:port`. A subset is enough; the client discovers the others."
+                            + " For several IPv6 addresses, write the URI as `concord:local?servers=[fd00::1]:7800,[fd00::2]:7800`.")
             .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<Boolean> START_WITHOUT_SERVERS = Setting.of(
@@ -588,6 +589,15 @@ final class SettingTable {
                             + " feature flags cannot be partitioned: `caches.default` and patterns skip them.")
             .onlyFor(Set.of(NodeRole.SERVER, NodeRole.CLIENT));
 
+    static final Setting<Boolean> DECLARED = Setting.of(
+                    "declared",
+                    SettingType.bool(),
+                    false,
+                    "Whether the cache exists without `createCache`: `getCacheNames` lists it, and `getCache` creates"
+                            + " it with the requested types. `caches.default` and patterns declare only caches that"
+                            + " have a setting under their own name.")
+            .onlyFor(APPLICATIONS);
+
     static final Setting<Duration> REFRESH_AFTER = Setting.of(
                     "refresh-after",
                     SettingType.duration(Duration.ofMillis(1), Duration.ofDays(3650))
@@ -751,6 +761,7 @@ final class SettingTable {
             MAX_BYTES,
             TIME_TO_LIVE,
             PARTITIONED,
+            DECLARED,
             REFRESH_AFTER,
             STATISTICS,
             MANAGEMENT,

@@ -94,6 +94,7 @@ final class SettingSamples {
         add("max-bytes", "2KB");
         add("time-to-live", "1h");
         add("refresh-after", "1m");
+        add("declared", "true");
         add("partitioned", "true");
         add("statistics", "true");
         add("management", "true");

@@ -164,12 +164,7 @@ public final class CacheSetup {
     }
 
     static boolean isOpen(CacheManager manager, String name) {
-        for (String open : manager.getCacheNames()) {
-            if (open.equals(name)) {
-                return true;
-            }
-        }
-        return false;
+        return manager.unwrap(ConcordCacheManager.class).openCacheNames().contains(name);
     }
 
     /** Runs the setup if it is still pending, so that no cache is opened with another configuration first. */

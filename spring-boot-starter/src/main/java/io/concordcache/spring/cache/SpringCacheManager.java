@@ -61,7 +61,7 @@ final class SpringCacheManager extends JCacheCacheManager {
     protected Collection<Cache> loadCaches() {
         caches.clear();
         Set<String> names = new LinkedHashSet<>(setup == null ? List.of() : setup.names());
-        manager.getCacheNames().forEach(names::add);
+        names.addAll(manager.openCacheNames());
         return names.stream().<Cache>map(this::cache).toList();
     }
 

@@ -1,0 +1,84 @@
+package io.concordcache.jcache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.raft.config.SettingsLoader;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Map;
+import javax.cache.CacheManager;
+import javax.cache.configuration.FactoryBuilder.SingletonFactory;
+import javax.cache.configuration.MutableConfiguration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The caches that a manager knows without having created them. */
+class ListedCachesTest {
+    private final ConcordCachingProvider provider = new ConcordCachingProvider();
+
+    @AfterEach
+    void close() {
+        provider.close();
+    }
+
+    private CacheManager open(String settings) {
+        return provider.getCacheManager(URI.create("concord:local?" + settings), null);
+    }
+
+    @Test
+    void getCacheCreatesADeclaredCache() {
+        CacheManager manager = open(
+                "caches.default.declared=true&caches.carts.time-to-live=1h&caches.own.max-entries=5&caches.later.declared=false");
+        assertThat(manager.getCacheNames()).containsExactly("carts", "own");
+        assertThat(manager.getCache("later")).isNull();
+        assertThat(manager.getCache("unknown")).isNull();
+        manager.createCache("own", new MutableConfiguration<Long, Long>().setTypes(Long.class, Long.class));
+
+        ConcordCache<String, Integer> carts =
+                (ConcordCache<String, Integer>) manager.getCache("carts", String.class, Integer.class);
+        carts.put("anna", 1);
+        assertThat(carts.remainingTtl("anna").orElseThrow()).isNotEqualTo(ConcordCache.ETERNAL);
+        manager.destroyCache("carts");
+        assertThat(manager.getCacheNames()).containsExactly("own");
+    }
+
+    @Test
+    void nodesListEachOthersCachesWhileTheStoreResponds() throws IOException {
+        String address = RolesFixture.freeAddresses().get(0);
+        CacheManager member = open("members=" + address);
+        CacheManager client = open("servers=" + address + "&operation-timeout=2s&caches.carts.max-entries=5");
+        assertThat(client.getCache("carts")).isNull();
+        client.createCache("carts", new MutableConfiguration<>());
+        member.createCache("orders", new MutableConfiguration<>());
+        member.createCache(
+                "loaded",
+                new MutableConfiguration<String, Integer>()
+                        .setReadThrough(true)
+                        .setCacheLoaderFactory(new SingletonFactory<>(new RolesFixture.Database())));
+        assertThat(client.getCacheNames()).containsExactly("carts", "orders");
+        assertThat(member.getCacheNames()).containsExactly("carts", "loaded", "orders");
+
+        member.enableStatistics("carts", true);
+        member.getCache("carts").close();
+        assertThat(member.getCacheNames()).doesNotContain("carts");
+
+        member.close();
+        assertThat(client.getCacheNames()).containsExactly("carts");
+    }
+
+    @Test
+    void theUriOfAnotherProviderLeadsToTheMigrationPage() {
+        assertThatThrownBy(() -> provider.getCacheManager(URI.create("classpath:ehcache.xml"), null))
+                .hasMessageContainingAll("XML", "YAML", "docs/migration.md");
+    }
+
+    @Test
+    void severalIpv6ServersFitInTheQuery() {
+        URI uri = URI.create("concord:local?servers=[::1]:7800,[::1]:7801");
+        assertThat(new SettingsLoader(Map.of(), Map.of())
+                        .load(uri, getClass().getClassLoader(), null)
+                        .describe())
+                .contains("[::1]:7800", "[::1]:7801");
+    }
+}
