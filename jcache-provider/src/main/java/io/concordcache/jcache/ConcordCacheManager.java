@@ -536,7 +536,9 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         try {
             for (CacheInfo info : store().caches()) {
                 String name = info.definition().name();
-                if (!Objects.equals(openedIds.get(name), info.id()) && opensCompletely(info.definition())) {
+                if (!Objects.equals(openedIds.get(name), info.id())
+                        && !Objects.equals(provider.closedCaches(uri).get(name), info.id())
+                        && opensCompletely(info.definition())) {
                     names.add(name);
                 }
             }
@@ -641,6 +643,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         if (open != null) {
             poller(open).remove(this);
         }
+        provider.closedCaches(uri).putAll(openedIds);
         provider.unregister(this);
         cleanup.close();
     }

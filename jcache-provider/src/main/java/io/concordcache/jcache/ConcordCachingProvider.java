@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
 import javax.cache.configuration.OptionalFeature;
@@ -48,6 +49,8 @@ public final class ConcordCachingProvider implements CachingProvider {
      * start in one JVM. Guarded by this.
      */
     private final Map<ClassLoader, Map<URI, Object>> startLocks = new WeakHashMap<>();
+
+    private final Map<URI, Map<String, Long>> closedCaches = new ConcurrentHashMap<>();
 
     /** For {@code ServiceLoader}. */
     public ConcordCachingProvider() {}
@@ -266,6 +269,11 @@ public final class ConcordCachingProvider implements CachingProvider {
 
     private static void close(List<ConcordCacheManager> closing) {
         closing.forEach(ConcordCacheManager::close);
+    }
+
+    /** Returns the ids, by name, of the caches of closed managers. The TCK requires that their successors omit them. */
+    Map<String, Long> closedCaches(URI uri) {
+        return closedCaches.computeIfAbsent(uri, unknown -> new ConcurrentHashMap<>());
     }
 
     /** Removes a closed manager. */
