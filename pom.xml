@@ -233,6 +233,8 @@
     <hibernate.version>7.4.13.Final</hibernate.version>
     <!-- the oldest supported version; classes compiled against the newer one are tested with it -->
     <hibernate.oldest.version>6.6.53.Final</hibernate.oldest.version>
+    <!-- a beta of the next major version, tested in the same way -->
+    <hibernate.preview.version>8.0.0.Beta1</hibernate.preview.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <ignite.version>2.17.0</ignite.version>
     <infinispan.version>15.2.6.Final</infinispan.version>

@@ -16,6 +16,8 @@
 
   <properties>
     <module.name>io.concordcache.hibernate</module.name>
+    <!-- The tags of the run with the beta of Hibernate 8. -->
+    <test.preview.groups>preview</test.preview.groups>
   </properties>
 
   <dependencies>
@@ -199,6 +201,30 @@
                   <groupId>org.hibernate.orm</groupId>
                   <artifactId>hibernate-core</artifactId>
                   <version>${hibernate.oldest.version}</version>
+                </additionalClasspathDependency>
+              </additionalClasspathDependencies>
+            </configuration>
+          </execution>
+          <execution>
+            <id>preview-hibernate</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <phase>test</phase>
+            <configuration>
+              <reportNameSuffix>preview</reportNameSuffix>
+              <skip>${test.other-versions.skip}</skip>
+              <groups>${test.preview.groups}</groups>
+              <classpathDependencyExcludes>
+                <classpathDependencyExclude>org.hibernate.orm:hibernate-core</classpathDependencyExclude>
+                <classpathDependencyExclude>jakarta.persistence:jakarta.persistence-api</classpathDependencyExclude>
+                <classpathDependencyExclude>org.hibernate.models:*</classpathDependencyExclude>
+              </classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <additionalClasspathDependency>
+                  <groupId>org.hibernate.orm</groupId>
+                  <artifactId>hibernate-core</artifactId>
+                  <version>${hibernate.preview.version}</version>
                 </additionalClasspathDependency>
               </additionalClasspathDependencies>
             </configuration>

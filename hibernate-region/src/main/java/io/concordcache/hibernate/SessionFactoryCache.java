@@ -10,6 +10,7 @@ import io.concordcache.hibernate.read.MultiLoadDecorator;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
+import io.concordcache.hibernate.statement.FlushPlanDecorators;
 import io.concordcache.hibernate.statement.StatementInvalidator;
 import io.concordcache.hibernate.statement.StatementListener;
 import io.concordcache.hibernate.store.JdbcOutbox;
@@ -107,6 +108,7 @@ final class SessionFactoryCache implements RegionContext {
         settings().checkTables(mapping().graph().tables());
         mapping().limitations().warnings().forEach(LOG::warn);
         MultiLoadDecorator.install(sessionFactory());
+        FlushPlanDecorators.install(sessionFactory(), invalidator);
         database().start();
         StoreConnection store = store();
         synchronized (regions) {

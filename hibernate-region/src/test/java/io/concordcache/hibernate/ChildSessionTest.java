@@ -84,7 +84,7 @@ class ChildSessionTest {
     }
 
     private static List<String> names(Session session) {
-        return session.createQuery("select name from Item order by id", String.class)
+        return session.createSelectionQuery("select name from Item order by id", String.class)
                 .setCacheable(true)
                 .list();
     }

@@ -70,7 +70,7 @@ class ClientLoadsTest {
     }
 
     private static void query(Session session) {
-        session.createQuery("from Item order by id", Item.class).list();
+        session.createSelectionQuery("from Item order by id", Item.class).list();
     }
 
     private String name(long id) {

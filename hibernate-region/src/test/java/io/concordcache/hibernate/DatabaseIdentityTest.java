@@ -28,7 +28,7 @@ class DatabaseIdentityTest {
             Item item = session.find(Item.class, 1L);
             return List.of(
                     item == null ? "none" : item.name,
-                    session.createQuery("select name from Item", String.class)
+                    session.createSelectionQuery("select name from Item", String.class)
                             .setCacheable(true)
                             .list()
                             .toString());

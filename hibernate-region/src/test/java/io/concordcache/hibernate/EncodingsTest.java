@@ -1,6 +1,7 @@
 package io.concordcache.hibernate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.concordcache.hibernate.codec.TupleCodec;
 import io.concordcache.raft.local.LocalStore;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.Version;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.type.StandardBasicTypes;
 import org.junit.jupiter.api.AfterAll;
@@ -115,6 +117,7 @@ class EncodingsTest {
 
     @Test
     void nativeQueriesOfDateColumnsAreCached() {
+        assumeFalse(Version.getVersionString().equals("8.0.0.Beta1"), "its date types cannot be looked up");
         assertCached(session -> List.of(session.createNativeQuery("select * from Meeting", Object[].class)
                 .addScalar("created", Date.class)
                 .addScalar("onDay", StandardBasicTypes.DATE)

@@ -182,8 +182,8 @@ class ExpectedBehaviourTest {
         persist(factory, MANY);
         long before = store.metrics().commit().commands();
         for (int i = 0; i < 10; i++) {
-            factory.inSession(session -> assertThat(
-                            session.createQuery("from Product", Product.class).list())
+            factory.inSession(session -> assertThat(session.createSelectionQuery("from Product", Product.class)
+                            .list())
                     .hasSize(MANY));
         }
         assertThat(store.metrics().commit().commands() - before).isLessThan(MANY);
@@ -205,7 +205,8 @@ class ExpectedBehaviourTest {
         assertThat(name(factory, 1)).isEqualTo("tea");
         factory.inSession(session -> {
             session.setCacheMode(CacheMode.REFRESH);
-            assertThat(session.createQuery("from Product", Product.class).list())
+            assertThat(session.createSelectionQuery("from Product", Product.class)
+                            .list())
                     .hasSize(1);
         });
         assertThat(name(factory, 1)).isEqualTo("outside");

@@ -70,9 +70,10 @@ class JtaTest {
     }
 
     private static List<String> names(SessionFactory factory) {
-        return factory.fromSession(session -> session.createQuery("select name from Item order by id", String.class)
-                .setCacheable(true)
-                .list());
+        return factory.fromSession(
+                session -> session.createSelectionQuery("select name from Item order by id", String.class)
+                        .setCacheable(true)
+                        .list());
     }
 
     /** Begins a transaction, and returns a session in it that has changed the name and flushed. */
@@ -208,7 +209,7 @@ class JtaTest {
             first.find(Item.class, 1L).name = "never";
             first.flush();
             assertThat(second.find(Item.class, 1L).name).isEqualTo("never");
-            assertThat(second.createQuery("select name from Item order by id", String.class)
+            assertThat(second.createSelectionQuery("select name from Item order by id", String.class)
                             .setCacheable(true)
                             .list())
                     .containsExactly("never", "two");
@@ -258,7 +259,7 @@ class JtaTest {
     void aStatelessSessionMayBeClosedBeforeTheCommit() throws Exception {
         manager.begin();
         try (StatelessSession session = a.openStatelessSession()) {
-            Item item = session.get(Item.class, 1L);
+            Item item = Stateless.get(session, Item.class, 1L);
             item.name = "new";
             session.update(item);
         }

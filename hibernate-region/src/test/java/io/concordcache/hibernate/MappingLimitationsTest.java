@@ -216,10 +216,11 @@ class MappingLimitationsTest {
                 if (i == 0) {
                     factory.getCache().evictAllRegions(); // so that the query fills the cache
                 }
-                factory.inTransaction(session -> answers.add(session.createQuery("from " + type.getSimpleName(), type)
-                        .setCacheable(true)
-                        .list()
-                        .toString()));
+                factory.inTransaction(
+                        session -> answers.add(session.createSelectionQuery("from " + type.getSimpleName(), type)
+                                .setCacheable(true)
+                                .list()
+                                .toString()));
             }
         }
         return answers;
@@ -245,10 +246,10 @@ class MappingLimitationsTest {
         try (SessionFactory factory = new Databases().open(cached, type)) {
             factory.inTransaction(session -> session.persist(entity));
             for (int i = 0; i < 3; i++) {
-                factory.inTransaction(session -> assertThat(
-                                session.createQuery("from " + type.getSimpleName() + " e left join fetch e.other", type)
-                                        .setCacheable(true)
-                                        .list())
+                factory.inTransaction(session -> assertThat(session.createSelectionQuery(
+                                        "from " + type.getSimpleName() + " e left join fetch e.other", type)
+                                .setCacheable(true)
+                                .list())
                         .hasSize(1));
             }
         }

@@ -49,7 +49,7 @@ class PreviousReleaseIT {
             long statements = Databases.selects(
                     factory,
                     () -> factory.inSession(session -> answer.append(session.find(Item.class, 1L).name)
-                            .append(session.createQuery("select name from Item", String.class)
+                            .append(session.createSelectionQuery("select name from Item", String.class)
                                     .setCacheable(true)
                                     .list())));
             return answer + " " + statements;

@@ -109,7 +109,7 @@ class RacesTest {
     void aQueryResultArrivesAfterTheCommit(Cache cache) throws Exception {
         race(
                 cache,
-                session -> session.createQuery("select name from Item where id = 1", String.class)
+                session -> session.createSelectionQuery("select name from Item where id = 1", String.class)
                         .setCacheable(true)
                         .uniqueResult(),
                 session -> session.createMutationQuery("update Item set name = 'new'")

@@ -115,7 +115,7 @@ class RegionsTest {
                     + (byCode == article)
                     + session.find(Constant.class, 1L).name
                     + session.find(Remark.class, 1L).name
-                    + session.createQuery("select name from Article", String.class)
+                    + session.createSelectionQuery("select name from Article", String.class)
                             .setCacheable(true)
                             .setCacheRegion("all")
                             .list();
@@ -199,7 +199,7 @@ class RegionsTest {
     }
 
     private static List<String> names(SessionFactory factory) {
-        return factory.fromSession(session -> session.createQuery("select name from Item", String.class)
+        return factory.fromSession(session -> session.createSelectionQuery("select name from Item", String.class)
                 .setCacheable(true)
                 .list());
     }

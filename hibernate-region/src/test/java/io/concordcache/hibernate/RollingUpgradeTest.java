@@ -78,7 +78,7 @@ class RollingUpgradeTest {
         }
 
         List<String> names() {
-            return factory.fromSession(session -> session.createQuery("select name from Product", String.class)
+            return factory.fromSession(session -> session.createSelectionQuery("select name from Product", String.class)
                     .setCacheable(true)
                     .list());
         }
@@ -289,10 +289,11 @@ class RollingUpgradeTest {
     }
 
     private static List<String> answers(Application application) {
-        String all = application.factory.fromSession(session -> session.createQuery("from Product", Object.class)
-                .setCacheable(true)
-                .list()
-                .toString());
+        String all =
+                application.factory.fromSession(session -> session.createSelectionQuery("from Product", Object.class)
+                        .setCacheable(true)
+                        .list()
+                        .toString());
         return List.of(application.name(1), application.ofCode("code 1"), all);
     }
 

@@ -167,9 +167,10 @@ class SecondLevelCacheTest {
     }
 
     private static List<String> names(SessionFactory factory) {
-        return factory.fromSession(session -> session.createQuery("select name from Item order by id", String.class)
-                .setCacheable(true)
-                .list());
+        return factory.fromSession(
+                session -> session.createSelectionQuery("select name from Item order by id", String.class)
+                        .setCacheable(true)
+                        .list());
     }
 
     @Test
@@ -193,7 +194,7 @@ class SecondLevelCacheTest {
             writer.beginTransaction();
             writer.find(Item.class, 1L).name = "mine";
             writer.flush();
-            assertThat(writer.createQuery("select name from Item order by id", String.class)
+            assertThat(writer.createSelectionQuery("select name from Item order by id", String.class)
                             .setCacheable(true)
                             .list())
                     .containsExactly("mine", "two");
@@ -229,7 +230,7 @@ class SecondLevelCacheTest {
     @Test
     void statelessSessionsChangeTheCacheToo() {
         a.inStatelessTransaction(session -> {
-            Item item = session.get(Item.class, 2L);
+            Item item = Stateless.get(session, Item.class, 2L);
             item.name = "stateless";
             session.update(item);
         });
@@ -242,7 +243,7 @@ class SecondLevelCacheTest {
     private void statelessSessionsChangeEverything() {
         names(b);
         a.inStatelessTransaction(session -> {
-            Item item = session.get(Item.class, 1L);
+            Item item = Stateless.get(session, Item.class, 1L);
             item.name = "stateless";
             session.update(item);
         });
@@ -252,7 +253,7 @@ class SecondLevelCacheTest {
                 session.createMutationQuery("update Item set name = 'bulk'").executeUpdate());
         assertThat(nameOf(b, 1)).isEqualTo("bulk");
         assertThat(names(b)).containsExactly("bulk", "bulk");
-        a.inStatelessTransaction(session -> session.insert(new Item(3, "three")));
+        a.inStatelessTransaction(session -> Stateless.insert(session, new Item(3, "three")));
         assertThat(names(b)).containsExactly("bulk", "bulk", "three");
     }
 

@@ -162,7 +162,7 @@ class StaleEntriesTest {
     @Test
     void aNaturalIdThatAStatelessSessionChangesIsGone() {
         factory.inStatelessTransaction(session -> {
-            Order order = session.get(Order.class, 1L);
+            Order order = Stateless.get(session, Order.class, 1L);
             order.number = "B-1";
             session.update(order);
         });
@@ -173,8 +173,8 @@ class StaleEntriesTest {
     @Test
     void theNaturalIdIsGoneAfterAStatelessDelete() {
         factory.inStatelessTransaction(session -> {
-            Order order = session.get(Order.class, 1L);
-            session.fetch(order.notes);
+            Order order = Stateless.get(session, Order.class, 1L);
+            Stateless.fetch(session, order.notes);
             session.delete(order);
         });
         write(session -> session.persist(new Order(1, "B-1")));

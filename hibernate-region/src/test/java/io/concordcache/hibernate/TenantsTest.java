@@ -136,7 +136,7 @@ class TenantsTest {
         return read(
                 factory,
                 tenant,
-                session -> session.createQuery("select name from " + entity + " order by id", String.class)
+                session -> session.createSelectionQuery("select name from " + entity + " order by id", String.class)
                         .setCacheable(true)
                         .list());
     }
@@ -230,9 +230,10 @@ class TenantsTest {
             write(
                     b,
                     "x",
-                    session -> assertThat(session.createQuery("from Chain e left join fetch e.other", Chain.class)
-                                    .setCacheable(true)
-                                    .list())
+                    session -> assertThat(
+                                    session.createSelectionQuery("from Chain e left join fetch e.other", Chain.class)
+                                            .setCacheable(true)
+                                            .list())
                             .hasSize(1));
         }
     }

@@ -186,7 +186,7 @@ class UnavailableTest {
         assertThat(name(other)).isEqualTo("old");
         cut.startOutage();
         behind.inStatelessTransaction(session -> {
-            Item item = session.get(Item.class, 1L);
+            Item item = Stateless.get(session, Item.class, 1L);
             item.name = "new";
             session.update(item);
         });
@@ -255,7 +255,7 @@ class UnavailableTest {
         open(OUTBOX);
         cut.startOutage();
         behind.inStatelessSession(session -> {
-            Item item = session.get(Item.class, 1L);
+            Item item = Stateless.get(session, Item.class, 1L);
             item.name = "new";
             assertThatThrownBy(() -> session.update(item)).hasStackTraceContaining("in a transaction");
         });

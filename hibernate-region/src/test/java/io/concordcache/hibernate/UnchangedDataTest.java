@@ -41,13 +41,13 @@ class UnchangedDataTest {
 
             factory.inTransaction(session -> session.refresh(session.find(Item.class, 1L)));
             factory.inSession(session -> session.refresh(session.find(Item.class, 1L)));
-            factory.inStatelessTransaction(session -> session.refresh(session.get(Item.class, 1L)));
+            factory.inStatelessTransaction(session -> session.refresh(Stateless.get(session, Item.class, 1L)));
             factory.inTransaction(session -> session.lock(session.find(Item.class, 1L), LockMode.PESSIMISTIC_WRITE));
             factory.inTransaction(session -> session.createNativeQuery(
                             "/* update check */ select id from Item for\n update nowait", Long.class)
                     .list());
-            factory.inTransaction(
-                    session -> session.find(Item.class, 1L, jakarta.persistence.LockModeType.PESSIMISTIC_WRITE));
+            factory.inTransaction(session ->
+                    session.find(Item.class, 1L, jakarta.persistence.LockModeType.PESSIMISTIC_WRITE, Map.of()));
 
             store.endOutage();
             await().until(() -> selects(
@@ -84,8 +84,9 @@ class UnchangedDataTest {
     }
 
     private static List<?> query(SessionFactory factory, String hql) {
-        return factory.fromSession(session ->
-                session.createQuery(hql, Object.class).setCacheable(true).list());
+        return factory.fromSession(session -> session.createSelectionQuery(hql, Object.class)
+                .setCacheable(true)
+                .list());
     }
 
     @ParameterizedTest

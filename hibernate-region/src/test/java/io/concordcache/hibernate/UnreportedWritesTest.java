@@ -4,25 +4,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.local.LocalStore;
+import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.hibernate.LockMode;
+import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
+import org.hibernate.annotations.Formula;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Regressions that the differential test finds only with rare seeds, or not at all. */
+@Tag("preview")
 class UnreportedWritesTest {
     @Entity(name = "Team")
     static class Team {
@@ -44,6 +52,19 @@ class UnreportedWritesTest {
 
         @ManyToOne
         Team team;
+    }
+
+    @Entity(name = "League")
+    @org.hibernate.annotations.Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+    static class League {
+        @Id
+        long id;
+
+        @ElementCollection
+        Set<String> sponsors = new HashSet<>();
+
+        @Formula("(select count(*) from League_sponsors)")
+        int sponsorCount;
     }
 
     private final LocalStore store = new LocalStore(System::currentTimeMillis);
@@ -98,6 +119,48 @@ class UnreportedWritesTest {
         }
     }
 
+    /** Hibernate 8 has two flush implementations; older versions ignore the setting. */
+    @ParameterizedTest
+    @ValueSource(strings = {"graph", "legacy"})
+    void aFlushWithoutATransactionInvalidatesItsDependentsAndUnlocksThem(String queue) {
+        Map<String, Object> settings = Map.of(
+                "hibernate.cache.concord.store",
+                store,
+                "hibernate.cache.use_query_cache",
+                "false",
+                "hibernate.connection.autocommit",
+                "true",
+                "hibernate.allow_update_outside_transaction",
+                "true",
+                "hibernate.flush.queue.type",
+                queue);
+        try (SessionFactory factory = database.open(settings, Team.class, Player.class, League.class);
+                Session writer = factory.openSession()) {
+            Player player = playerOfANewTeam(factory);
+            factory.inTransaction(session -> session.persist(new League()));
+            Supplier<List<Integer>> counts = () -> List.of(
+                    size(factory, 1), factory.fromSession(session -> session.find(League.class, 0L).sponsorCount));
+            assertCached(factory, counts, 0, 0);
+
+            writer.persist(player);
+            writer.find(League.class, 0L).sponsors.add("bank");
+            writer.flush();
+            assertCached(factory, counts, 1, 1);
+
+            writer.remove(player);
+            writer.flush();
+            assertCached(factory, counts, 0, 1);
+        }
+    }
+
+    private static void assertCached(SessionFactory factory, Supplier<List<Integer>> counts, Integer... expected) {
+        await().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(30)).until(() -> {
+            assertThat(counts.get()).containsExactly(expected);
+            return factory.getCache().containsEntity(League.class, 0L)
+                    && factory.getCache().containsCollection(Team.class.getName() + ".players", 1L);
+        });
+    }
+
     @Test
     void aBatchedInsertWithoutATransactionRunsBeforeItsUnlock() {
         try (SessionFactory factory = database.open(
@@ -106,7 +169,7 @@ class UnreportedWritesTest {
                         Player.class);
                 StatelessSession session = factory.openStatelessSession()) {
             session.setJdbcBatchSize(10);
-            session.insert(playerOfANewTeam(factory));
+            Stateless.insert(session, playerOfANewTeam(factory));
             size(factory, 1);
 
             ((SharedSessionContractImplementor) session).getJdbcCoordinator().executeBatch();
@@ -120,8 +183,8 @@ class UnreportedWritesTest {
         try (SessionFactory factory = open(Item.class);
                 StatelessSession session = factory.openStatelessSession()) {
             session.beginTransaction();
-            session.insert(new Item(1, "uncommitted"));
-            assertThat(session.get(Item.class, 1L)).isNotNull();
+            Stateless.insert(session, new Item(1, "uncommitted"));
+            assertThat(Stateless.get(session, Item.class, 1L)).isNotNull();
             session.getTransaction().rollback();
 
             factory.inSession(other -> assertThat(other.find(Item.class, 1L)).isNull());
@@ -140,11 +203,11 @@ class UnreportedWritesTest {
                                 "1s"),
                         Item.class);
                 StatelessSession writer = factory.openStatelessSession()) {
-            Supplier<String> query =
-                    () -> factory.fromSession(session -> session.createQuery("select name from Item", String.class)
+            Supplier<String> query = () ->
+                    factory.fromSession(session -> session.createSelectionQuery("select name from Item", String.class)
                             .setCacheable(true)
                             .getSingleResult());
-            writer.insert(new Item(1, "first"));
+            Stateless.insert(writer, new Item(1, "first"));
             writer.update(new Item(1, "second"));
             await().until(() ->
                     Databases.selects(factory, () -> assertThat(query.get()).isEqualTo("second")) == 0);

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.database;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.mapping.ColumnType;
+import io.concordcache.hibernate.mapping.MutationType;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
 import java.sql.Connection;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import org.hibernate.boot.model.naming.Identifier;
 import org.hibernate.boot.model.relational.QualifiedTableName;
-import org.hibernate.sql.model.MutationType;
 import org.jspecify.annotations.Nullable;
 
 /** Reads foreign key rules and column types from JDBC metadata, because a schema from migration scripts may differ from the mapping. */

@@ -22,11 +22,13 @@ import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Property;
 import org.hibernate.mapping.Table;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
-import org.hibernate.sql.model.MutationType;
+import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
 /** All that the cache needs to know of a session factory's mapping. Does not retain Hibernate's boot model. Immutable. */
 public final class CacheMapping {
+    private static final ReflectiveGetter GENERATORS = new ReflectiveGetter("getGenerators", "getEntityMetamodel");
+
     /** The name of the filter by which Hibernate implements {@code @TenantId}. */
     public static final String TENANT_FILTER = "_tenantId";
 
@@ -110,7 +112,6 @@ public final class CacheMapping {
     }
 
     /** With a schema per tenant, shared tables are those that name their schema while others do not. */
-    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
     private static Predicate<PersistentClass> perTenantRule(Metadata metadata, SessionFactoryImplementor factory) {
         Predicate<PersistentClass> isQualified = entity -> entity.getRootTable().getSchema() != null
                 || entity.getRootTable().getCatalog() != null;
@@ -118,14 +119,16 @@ public final class CacheMapping {
                 && !factory.getDefinedFilterNames().contains(TENANT_FILTER)) {
             return Bindings.roots(metadata).allMatch(isQualified) ? entity -> true : isQualified.negate();
         }
-        return entity -> Stream.of(factory.getMappingMetamodel()
-                        .getEntityDescriptor(entity.getEntityName())
-                        .getEntityMetamodel()
-                        .getGenerators())
+        return entity -> generators(factory.getMappingMetamodel().getEntityDescriptor(entity.getEntityName()))
                 .anyMatch(TenantIdGeneration.class::isInstance);
     }
 
-    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
+    /** In Hibernate 6.6 only the persister's metamodel has them. */
+    private static Stream<Object> generators(EntityPersister entity) {
+        Object found = GENERATORS.get(entity);
+        return Stream.of(found instanceof Object[] generators ? generators : (Object[]) GENERATORS.get(found));
+    }
+
     private static EntityColumns columns(Metadata metadata, PersistentClass entity) {
         List<Property> properties = entity.getPropertyClosure();
         return new EntityColumns(
@@ -135,7 +138,7 @@ public final class CacheMapping {
                 Bindings.columns(Bindings.values(entity)),
                 Bindings.columns(properties.stream()
                         .filter(each -> each.getValueGeneratorCreator() != null || each == entity.getVersion())
-                        .filter(each -> each.isUpdateable() || !each.isInsertable())
+                        .filter(each -> Bindings.isUpdatable(each) || !each.isInsertable())
                         .map(Property::getValue)),
                 entity.useDynamicUpdate(),
                 WrittenStateCheck.of(metadata, entity, MutationType.INSERT),

@@ -14,7 +14,6 @@ import org.hibernate.annotations.OnDeleteAction;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.model.relational.SqlStringGenerationContext;
 import org.hibernate.mapping.Table;
-import org.hibernate.sql.model.MutationType;
 
 /** Finds the cached roles and query spaces that a change of a table affects. Immutable. */
 public final class DependencyGraph {
@@ -62,10 +61,9 @@ public final class DependencyGraph {
                 all.stream().filter(each -> cached.contains(each.role())).toList(), spaces, cascades(metadata));
     }
 
-    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
     private static List<Cascade> cascades(Metadata metadata) {
         return metadata.collectTableMappings().stream()
-                .flatMap(table -> table.getForeignKeys().values().stream())
+                .flatMap(Bindings::foreignKeys)
                 .filter(key -> key.getReferencedTable() != null
                         && key.getOnDeleteAction() != null
                         && key.getOnDeleteAction() != OnDeleteAction.NO_ACTION

@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
 import java.util.Set;
-import org.hibernate.sql.model.MutationType;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,7 +13,6 @@ import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Property;
 import org.hibernate.mapping.Table;
 import org.hibernate.mapping.Value;
-import org.hibernate.sql.model.MutationType;
 import org.hibernate.type.BasicType;
 import org.hibernate.type.CustomType;
 import org.hibernate.type.descriptor.converter.spi.JpaAttributeConverter;
@@ -90,7 +89,6 @@ public interface WrittenStateCheck {
     }
 
     /** Hibernate maintains generated values itself, and rejects changes of an immutable natural id. */
-    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
     private static boolean isWritten(Property property, MutationType type) {
         if (property.getColumns().get(0).getGeneratedAs() != null) {
             return type == MutationType.INSERT; // Hibernate does not read it again if nothing else changed
@@ -98,6 +96,8 @@ public interface WrittenStateCheck {
         boolean isGenerated = property.getValueGeneratorCreator() != null;
         return type == MutationType.INSERT
                 ? property.isInsertable() || isGenerated
-                : property.isUpdateable() || property.isNaturalIdentifier() || (isGenerated && property.isInsertable());
+                : Bindings.isUpdatable(property)
+                        || property.isNaturalIdentifier()
+                        || (isGenerated && property.isInsertable());
     }
 }

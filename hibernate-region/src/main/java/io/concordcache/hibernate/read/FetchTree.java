@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.read;
 
+import io.concordcache.hibernate.mapping.ReflectiveGetter;
 import java.util.HashMap;
 import java.util.Map;
 import org.hibernate.metamodel.mapping.ModelPart;
@@ -10,15 +11,22 @@ import org.hibernate.sql.results.graph.entity.internal.EntityFetchJoinedImpl;
 
 /** The associations that a query joins below one entity, embeddable or collection. Compared by identity. */
 final class FetchTree {
+    private static final ReflectiveGetter FETCHES = new ReflectiveGetter("getFetches");
+
     static final FetchTree EMPTY = new FetchTree();
 
     private final Map<String, FetchTree> joined = new HashMap<>();
 
     private FetchTree() {}
 
+    @SuppressWarnings("unchecked") // each version's list type is an Iterable<Fetch>
+    static Iterable<Fetch> fetchesOf(FetchParent parent) {
+        return (Iterable<Fetch>) FETCHES.get(parent);
+    }
+
     static FetchTree of(FetchParent parent) {
         FetchTree tree = new FetchTree();
-        for (Fetch fetch : parent.getFetches()) {
+        for (Fetch fetch : fetchesOf(parent)) {
             if (fetch instanceof FetchParent child && isJoined(fetch)) {
                 tree.joined.put(fetch.getFetchedMapping().getPartName(), of(child));
             }

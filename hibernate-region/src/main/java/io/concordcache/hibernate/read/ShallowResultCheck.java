@@ -112,7 +112,7 @@ public final class ShallowResultCheck {
                 addEach(null, collection, PendingLoads.isKeyedByOwnerId(collection) ? id : null, FetchTree.of(node));
                 return;
             }
-            for (Fetch fetch : node.getFetches()) {
+            for (Fetch fetch : FetchTree.fetchesOf(node)) {
                 if (fetch instanceof FetchParent child && FetchTree.isJoined(fetch)) {
                     addReferences(child, id);
                 }
@@ -137,7 +137,7 @@ public final class ShallowResultCheck {
         private Function<Object, @Nullable Object> readerOf(Fetch id) {
             if (id instanceof EmbeddableResultGraphNode composite) {
                 List<Function<Object, @Nullable Object>> parts = new ArrayList<>();
-                composite.getFetches().forEach(part -> parts.add(readerOf(part)));
+                FetchTree.fetchesOf(composite).forEach(part -> parts.add(readerOf(part)));
                 return row -> parts.get(0).apply(row) == null
                         ? null
                         : parts.stream()

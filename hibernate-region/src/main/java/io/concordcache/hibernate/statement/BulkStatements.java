@@ -1,12 +1,11 @@
 package io.concordcache.hibernate.statement;
 
-import java.lang.reflect.Method;
+import io.concordcache.hibernate.mapping.ReflectiveGetter;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.hibernate.query.results.ResultSetMapping;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.hibernate.sql.exec.spi.JdbcOperationQueryMutation;
 
@@ -18,26 +17,21 @@ final class BulkStatements {
     private static final Pattern SELECT = Pattern.compile("(?i)\\s*\\(*\\s*select\\b");
     private static final Pattern INSERT_OR_UPDATE = Pattern.compile("(?i)\\s*(?:insert\\s+into|update)\\b");
 
-    /** Looked up by name, because the declaring type differs between Hibernate versions. */
-    private static final ClassValue<Method> RESULT_MAPPING = new ClassValue<>() {
+    private static final ReflectiveGetter RESULT_MAPPING = new ReflectiveGetter("getJdbcValuesMappingProducer");
+
+    /** Only native queries have a {@code ResultSetMapping}, whose package differs between Hibernate versions. */
+    private static final ClassValue<Boolean> IS_NATIVE = new ClassValue<>() {
         @Override
-        protected Method computeValue(Class<?> type) {
-            try {
-                return type.getMethod("getJdbcValuesMappingProducer");
-            } catch (NoSuchMethodException e) {
-                throw new IllegalStateException(type + " has no result mapping in this version of Hibernate", e);
-            }
+        protected Boolean computeValue(Class<?> type) {
+            return Stream.of(type.getMethods())
+                    .anyMatch(method -> method.getName().equals("addResultBuilder"));
         }
     };
 
     private BulkStatements() {}
 
     static boolean isNativeQuery(JdbcOperationQuery query) {
-        try {
-            return RESULT_MAPPING.get(query.getClass()).invoke(query) instanceof ResultSetMapping;
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot get the result mapping of " + query.getSqlString(), e);
-        }
+        return IS_NATIVE.get(RESULT_MAPPING.get(query).getClass());
     }
 
     /** A query can write too: with {@code RETURNING}, or in the common table expressions of a multi-table statement. */

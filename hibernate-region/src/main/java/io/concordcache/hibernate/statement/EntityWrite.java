@@ -2,6 +2,7 @@ package io.concordcache.hibernate.statement;
 
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Dependency;
+import io.concordcache.hibernate.mapping.MutationType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -16,7 +17,6 @@ import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.proxy.HibernateProxy;
 import org.hibernate.proxy.LazyInitializer;
-import org.hibernate.sql.model.MutationType;
 import org.jspecify.annotations.Nullable;
 
 /** The insert, update or delete of one entity, with its states before and after as far as the session knows them. */

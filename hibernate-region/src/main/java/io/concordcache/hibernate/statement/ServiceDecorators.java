@@ -34,12 +34,12 @@ import org.jspecify.annotations.Nullable;
  * Decorates the Hibernate services that execute statements. Uses dynamic proxies, because the services' signatures differ between Hibernate versions.
  */
 public final class ServiceDecorators {
-    private interface Invocation {
+    interface Invocation {
         @Nullable
         Object proceed() throws Throwable;
     }
 
-    private interface Advice {
+    interface Advice {
         @Nullable
         Object around(String method, Object[] arguments, Invocation invocation) throws Throwable;
     }
@@ -98,7 +98,7 @@ public final class ServiceDecorators {
         }
     }
 
-    private static <T> T proxy(Class<T> type, Object target, Advice advice) {
+    static <T> T proxy(Class<T> type, Object target, Advice advice) {
         Class<?>[] types = target instanceof Stoppable ? new Class<?>[] {type, Stoppable.class} : new Class<?>[] {type};
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), types, new Handler(target, advice)));
     }
@@ -127,7 +127,8 @@ public final class ServiceDecorators {
                     MutationExecutor.class,
                     created,
                     (method, arguments, invocation) -> method.equals("execute")
-                            ? proceed(invocation, listener.beforeMutation(session, operations, arguments[0]))
+                            ? proceed(
+                                    invocation, listener.beforeMutation(session, Mutation.of(operations, arguments[0])))
                             : invocation.proceed());
         });
     }

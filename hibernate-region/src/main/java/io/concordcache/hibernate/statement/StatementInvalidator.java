@@ -6,6 +6,7 @@ import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.DependencyGraph;
+import io.concordcache.hibernate.mapping.MutationType;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
@@ -14,17 +15,13 @@ import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
-import org.hibernate.sql.model.MutationOperationGroup;
-import org.hibernate.sql.model.MutationType;
 import org.jspecify.annotations.Nullable;
 
 /** Locks the entries and query spaces that a statement changes, before it runs. Thread-safe. */
@@ -38,22 +35,22 @@ public final class StatementInvalidator implements StatementListener {
     }
 
     @Override
-    public Runnable beforeMutation(
-            SharedSessionContractImplementor session, MutationOperationGroup operations, @Nullable Object instance) {
+    public Runnable beforeMutation(SharedSessionContractImplementor session, Mutation mutation) {
         return TransactionSync.of(session).lockForStatement(() -> {
-            MutationType type = operations.getMutationType();
-            if (operations.getMutationTarget() instanceof EntityPersister persister) {
+            MutationType type = mutation.type();
+            Object instance = mutation.instance();
+            if (mutation.target() instanceof EntityPersister persister) {
                 EntityWrite write = instance != null && persister.isInstance(instance)
                         ? new EntityWrite(session, persister, type, instance)
                         : null;
                 Set<String> columns = write == null ? null : write.columns(context.mapping());
-                tables(operations)
+                tables(mutation)
                         .forEach(table -> lock(
                                 session, new TableChange(table, type, columns), persister.getRootEntityName(), write));
             } else {
-                String role = operations.getMutationTarget().getRolePath();
+                String role = mutation.role();
                 Set<String> columns = context.mapping().joinColumns(role);
-                tables(operations)
+                tables(mutation)
                         .forEach(table -> lock(
                                 session,
                                 new TableChange(table, columns == null ? type : MutationType.UPDATE, columns),
@@ -63,12 +60,8 @@ public final class StatementInvalidator implements StatementListener {
         });
     }
 
-    private Stream<String> tables(MutationOperationGroup operations) {
-        return IntStream.range(0, operations.getNumberOfOperations())
-                .mapToObj(operations::getOperation)
-                .filter(Objects::nonNull)
-                .map(operation -> normalizedNames.computeIfAbsent(
-                        operation.getTableDetails().getTableName(), SqlNames::normalize));
+    private Stream<String> tables(Mutation mutation) {
+        return mutation.tables().stream().map(table -> normalizedNames.computeIfAbsent(table, SqlNames::normalize));
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.hibernate.SessionEventListener;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.CacheTransactionSynchronization;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
@@ -77,6 +78,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     private @Nullable String nativeSql;
     private boolean isRegistered;
+    private boolean observesFlushes;
     private @Nullable LockId lock;
     /** The store's generation when the lock was first requested. */
     private long lockGeneration;
@@ -204,6 +206,22 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             collected = null;
         }
         return wasIdle && !ownsTransaction && !isRegistered ? () -> complete(true) : () -> {};
+    }
+
+    /** Without a transaction, releases the locks of statements when the flush ends, unless Hibernate holds others. */
+    public void releaseAfterFlush() {
+        if (ownsTransaction || observesFlushes) {
+            return;
+        }
+        observesFlushes = true;
+        session.getEventListenerManager().addListener(new SessionEventListener() {
+            @Override
+            public void flushEnd(int entities, int collections) {
+                if (!ownsTransaction && !isRegistered && unfinished.isEmpty() && reportedSpaces.isEmpty()) {
+                    complete(true);
+                }
+            }
+        });
     }
 
     /** Returns whether a stateless session without a transaction still has the lock of an earlier write, which may expire during the next. */

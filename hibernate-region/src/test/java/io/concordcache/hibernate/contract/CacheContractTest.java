@@ -133,7 +133,7 @@ class CacheContractTest extends Contract {
 
             updateOutside("update Book set version = version + 1, title = 'by query " + mode + "'");
             updateOutside("update Book_tags set tags = '" + mode + "'");
-            read(session -> session.createQuery("from Book b join fetch b.tags", Book.class)
+            read(session -> session.createSelectionQuery("from Book b join fetch b.tags", Book.class)
                     .setCacheMode(mode)
                     .list());
             assertThat(title(1)).isEqualTo("by query " + mode);

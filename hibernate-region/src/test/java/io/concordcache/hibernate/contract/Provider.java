@@ -66,7 +66,7 @@ enum Provider {
         @Override
         Map<String, Object> settings(Deque<AutoCloseable> opened) throws IOException, ReflectiveOperationException {
             // Its jar adds a test engine and a logger for Hibernate's own tests, so it is kept off the class path.
-            String major = Version.getVersionString().substring(0, 1);
+            String major = Version.getVersionString().startsWith("6.") ? "6" : "7"; // that of 7 also runs with 8
             URL jar = Path.of("target", "reference", "hibernate-testing-" + major + ".jar")
                     .toUri()
                     .toURL();

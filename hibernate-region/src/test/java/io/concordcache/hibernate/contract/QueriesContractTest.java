@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.hibernate.CacheMode;
 import org.hibernate.Session;
-import org.hibernate.query.Query;
+import org.hibernate.query.SelectionQuery;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,13 +27,13 @@ class QueriesContractTest extends Contract {
         });
     }
 
-    private <T> List<T> result(Function<Session, Query<T>> query) {
+    private <T> List<T> result(Function<Session, SelectionQuery<T>> query) {
         return factory.fromSession(
                 session -> query.apply(session).setCacheable(true).list());
     }
 
-    private static Query<String> titles(Session session) {
-        return session.createQuery("select title from Book order by id", String.class);
+    private static SelectionQuery<String> titles(Session session) {
+        return session.createSelectionQuery("select title from Book order by id", String.class);
     }
 
     @Test
@@ -53,7 +53,8 @@ class QueriesContractTest extends Contract {
 
     @Test
     void entitiesOfAResultAreHitsToo() {
-        Function<Session, Query<Book>> books = session -> session.createQuery("from Book order by id", Book.class);
+        Function<Session, SelectionQuery<Book>> books =
+                session -> session.createSelectionQuery("from Book order by id", Book.class);
         result(books);
         assertHits(() ->
                 assertThat(result(books)).extracting((Book book) -> book.title).containsExactly("title 1", "title 2"));
@@ -61,14 +62,14 @@ class QueriesContractTest extends Contract {
 
     @Test
     void parametersAndPagingArePartOfTheKey() {
-        Function<Session, Query<String>> first =
-                session -> session.createQuery("select title from Book where id >= :from order by id", String.class)
-                        .setParameter("from", 1L)
-                        .setMaxResults(1);
-        Function<Session, Query<String>> second =
-                session -> session.createQuery("select title from Book where id >= :from order by id", String.class)
-                        .setParameter("from", 2L)
-                        .setMaxResults(1);
+        Function<Session, SelectionQuery<String>> first = session -> session.createSelectionQuery(
+                        "select title from Book where id >= :from order by id", String.class)
+                .setParameter("from", 1L)
+                .setMaxResults(1);
+        Function<Session, SelectionQuery<String>> second = session -> session.createSelectionQuery(
+                        "select title from Book where id >= :from order by id", String.class)
+                .setParameter("from", 2L)
+                .setMaxResults(1);
         for (int round = 0; round < 2; round++) {
             assertThat(result(first)).containsExactly("title 1");
             assertThat(result(second)).containsExactly("title 2");
@@ -83,8 +84,8 @@ class QueriesContractTest extends Contract {
 
     @Test
     void rowsOfSeveralColumnsAreCached() {
-        Function<Session, Query<Object[]>> rows = session ->
-                session.createQuery("select b.id, b.author.name, b from Book b order by b.id", Object[].class);
+        Function<Session, SelectionQuery<Object[]>> rows = session ->
+                session.createSelectionQuery("select b.id, b.author.name, b from Book b order by b.id", Object[].class);
         result(rows);
         assertHits(() -> {
             Object[] row = result(rows).get(1);
@@ -96,15 +97,15 @@ class QueriesContractTest extends Contract {
 
     @Test
     void fetchedAssociationsAreInTheCachedResult() {
-        Function<Session, Query<Author>> authors =
-                session -> session.createQuery("from Author a join fetch a.books", Author.class);
+        Function<Session, SelectionQuery<Author>> authors =
+                session -> session.createSelectionQuery("from Author a join fetch a.books", Author.class);
         result(authors);
         assertHits(() -> assertThat(result(authors).get(0).books).hasSize(2));
     }
 
     @Test
     void nativeQueriesAreCached() {
-        Function<Session, Query<Object[]>> rows =
+        Function<Session, SelectionQuery<Object[]>> rows =
                 session -> session.createNativeQuery("select id, title from Book order by id", Object[].class)
                         .addSynchronizedEntityClass(Book.class);
         assertThat(result(rows).get(0)).containsExactly(1L, "title 1");
@@ -115,7 +116,8 @@ class QueriesContractTest extends Contract {
 
     @Test
     void aQueryMayHaveARegionOfItsOwn() {
-        Function<Session, Query<String>> own = session -> titles(session).setCacheRegion("own");
+        Function<Session, SelectionQuery<String>> own =
+                session -> titles(session).setCacheRegion("own");
         result(own);
         result(QueriesContractTest::titles);
         assertThat(factory.getCache().containsQuery("own")).isTrue();

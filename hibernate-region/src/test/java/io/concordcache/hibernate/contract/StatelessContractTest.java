@@ -3,6 +3,7 @@ package io.concordcache.hibernate.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.concordcache.hibernate.Stateless;
 import io.concordcache.hibernate.contract.Model.Book;
 import java.util.function.Consumer;
 import org.hibernate.StatelessSession;
@@ -24,21 +25,21 @@ class StatelessContractTest extends Contract {
 
     @Test
     void readsFromTheCache() {
-        assertHits(() -> stateless(
-                session -> assertThat(session.get(Book.class, 1L).title).isEqualTo("title 1")));
+        assertHits(() -> stateless(session ->
+                assertThat(Stateless.get(session, Book.class, 1L).title).isEqualTo("title 1")));
     }
 
     @Test
     void committedChangesAreVisible() {
         stateless(session -> {
-            Book book = session.get(Book.class, 1L);
+            Book book = Stateless.get(session, Book.class, 1L);
             book.title = "new";
             session.update(book);
         });
         assertThat(title(1)).isEqualTo("new");
-        stateless(session -> session.delete(session.get(Book.class, 1L)));
+        stateless(session -> session.delete(Stateless.get(session, Book.class, 1L)));
         read(session -> assertThat(session.find(Book.class, 1L)).isNull());
-        stateless(session -> session.insert(new Book(1, "again")));
+        stateless(session -> Stateless.insert(session, new Book(1, "again")));
         assertThat(title(1)).isEqualTo("again");
     }
 
@@ -46,7 +47,7 @@ class StatelessContractTest extends Contract {
     void rolledBackChangesAreNotCached() {
         try (StatelessSession session = factory.openStatelessSession()) {
             session.beginTransaction();
-            Book book = session.get(Book.class, 1L);
+            Book book = Stateless.get(session, Book.class, 1L);
             book.title = "never";
             session.update(book);
             session.getTransaction().rollback();

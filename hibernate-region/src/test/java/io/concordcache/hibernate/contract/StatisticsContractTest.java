@@ -51,8 +51,8 @@ class StatisticsContractTest extends Contract {
             book(session, 1, null);
             book(session, 2, null);
         });
-        Runnable query = () ->
-                read(session -> session.createQuery("from Book", Book.class).list());
+        Runnable query = () -> read(
+                session -> session.createSelectionQuery("from Book", Book.class).list());
         query.run();
         awaitElements(2);
         query.run();
@@ -134,7 +134,9 @@ class StatisticsContractTest extends Contract {
     }
 
     private static List<Book> cached(Session session) {
-        return session.createQuery("from Book", Book.class).setCacheable(true).list();
+        return session.createSelectionQuery("from Book", Book.class)
+                .setCacheable(true)
+                .list();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.differential;
 
+import io.concordcache.hibernate.Stateless;
 import jakarta.persistence.PersistenceException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -117,7 +118,7 @@ final class ScriptRunner {
     private Object find(Class<?> type, Object id) {
         return session instanceof Session stateful
                 ? stateful.find(type, id)
-                : ((StatelessSession) session).get(type, id);
+                : Stateless.get((StatelessSession) session, type, id);
     }
 
     private Object findByNaturalId(Step step) {
@@ -181,7 +182,7 @@ final class ScriptRunner {
                 write(stateful, step, entity);
             }
         } else if (entity == null) {
-            ((StatelessSession) session).insert(Attributes.create(step, this::find));
+            Stateless.insert((StatelessSession) session, Attributes.create(step, this::find));
         } else if (step.type() == entity.getClass()) {
             write((StatelessSession) session, step, entity);
         }

@@ -117,12 +117,12 @@ enum Page {
     }
 
     static <T> List<T> query(Session session, Class<T> type, int size) {
-        return session.createQuery("from " + type.getSimpleName() + " where id" + range(size), type)
+        return session.createSelectionQuery("from " + type.getSimpleName() + " where id" + range(size), type)
                 .list();
     }
 
     private static int cachedQuery(Session session, String start, int size) {
-        return session.createQuery(start + range(size), Object.class)
+        return session.createSelectionQuery(start + range(size), Object.class)
                 .setCacheable(true)
                 .list()
                 .size();

@@ -222,7 +222,7 @@ class RoundTripsTest {
                         session -> Library.ids(size).forEach(id -> session.persist(Library.card(-id)))));
         Cost delete = cost(
                 client,
-                () -> client.inTransaction(session -> session.createQuery("from Card where id < 0", Card.class)
+                () -> client.inTransaction(session -> session.createSelectionQuery("from Card where id < 0", Card.class)
                         .list()
                         .forEach(session::remove)));
 

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.stress;
 
+import io.concordcache.hibernate.Stateless;
 import io.concordcache.hibernate.stress.Observation.Kind;
 import jakarta.persistence.PersistenceException;
 import java.sql.PreparedStatement;
@@ -130,7 +131,7 @@ final class StressWorker implements Runnable {
 
     private Row find(StatelessSession session, long row) {
         long from = System.nanoTime();
-        Row found = session.get(Row.class, row);
+        Row found = Stateless.get(session, Row.class, row);
         recordRead(row, found, from);
         return found;
     }
@@ -348,15 +349,15 @@ final class StressWorker implements Runnable {
         boolean withMarks = random.nextBoolean();
         if (found == null) {
             found = new Row(row, content(), name(row));
-            session.insert(found);
+            Stateless.insert(session, found);
             withMarks = true;
         } else if (random.nextInt(8) == 0) {
-            session.fetch(found.marks); // otherwise they are not deleted
+            Stateless.fetch(session, found.marks); // otherwise they are not deleted
             session.delete(found);
             found = null;
         } else if (withMarks) {
             long from = System.nanoTime();
-            session.fetch(found.marks);
+            Stateless.fetch(session, found.marks);
             marks(found, from);
             change(found);
             session.update(found);
