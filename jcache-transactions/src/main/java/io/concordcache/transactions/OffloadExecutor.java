@@ -15,11 +15,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class OffloadExecutor implements Executor {
     private final int maxThreads;
-    private final Duration keepAlive;
+    private volatile Duration keepAlive;
     private final ThreadFactory factory;
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
 
-    /** One permit for each task in the queue. */
+    /** One permit for each task in the queue, and one for each thread to stop. */
     private final Semaphore queued = new Semaphore(0);
 
     /** Tasks that are queued or running. */
@@ -41,6 +41,12 @@ public final class OffloadExecutor implements Executor {
         startThreadIfNeeded();
     }
 
+    /** Makes threads end as soon as they are idle. Later tasks still run. */
+    public void stopIdling() {
+        keepAlive = Duration.ZERO;
+        queued.release(maxThreads);
+    }
+
     private void startThreadIfNeeded() {
         for (int count = threads.get(); count < Math.min(pending.get(), maxThreads); count = threads.get()) {
             if (threads.compareAndSet(count, count + 1)) {
@@ -58,8 +64,12 @@ public final class OffloadExecutor implements Executor {
     private void work() {
         try {
             while (queued.tryAcquire(keepAlive.toNanos(), TimeUnit.NANOSECONDS)) {
+                Runnable task = queue.poll();
+                if (task == null) {
+                    return;
+                }
                 try {
-                    queue.remove().run();
+                    task.run();
                 } finally {
                     pending.decrementAndGet();
                 }

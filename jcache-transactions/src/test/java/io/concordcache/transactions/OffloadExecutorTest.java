@@ -45,6 +45,16 @@ class OffloadExecutorTest {
     }
 
     @Test
+    void idleThreadsEndOnRequestAndLaterTasksStillRun() throws Exception {
+        OffloadExecutor pool = new OffloadExecutor(3, Duration.ofDays(1), this::newThread);
+        assertThat(CompletableFuture.runAsync(() -> {}, pool)).succeedsWithin(WAIT);
+        pool.stopIdling();
+        threads.get(0).join(WAIT.toMillis());
+        assertThat(threads.get(0).isAlive()).isFalse();
+        assertThat(CompletableFuture.runAsync(() -> {}, pool)).succeedsWithin(WAIT);
+    }
+
+    @Test
     void noTaskIsLostWhileIdleThreadsEnd() throws Exception {
         OffloadExecutor pool = new OffloadExecutor(1, Duration.ZERO, this::newThread);
         for (int i = 0; i < 500; i++) {

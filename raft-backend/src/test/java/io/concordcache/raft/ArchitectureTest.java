@@ -184,7 +184,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NODE_OPENS_MEMBERS_AND_CLIENTS =
-            uses("node", "store", "settings", "member", "shard", "management");
+            uses("node", "store", "settings", "member", "shard", "management", "ratis.link");
 
     @ArchTest
     static final ArchRule THE_MOVE_PROTOCOL_USES_VALUES = uses("shard.plan", "store", "core");

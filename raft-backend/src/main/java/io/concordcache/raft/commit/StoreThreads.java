@@ -1,5 +1,6 @@
 package io.concordcache.raft.commit;
 
+import java.lang.ref.WeakReference;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
@@ -18,8 +19,8 @@ public final class StoreThreads {
      */
     private static final ThreadGroup THREADS = new ThreadGroup(outermostGroup(), "concord");
 
-    /** Inherited, because Ratis constructs the log on pool threads that it starts itself. */
-    private static final ThreadLocal<@Nullable FatalErrors> OWNER = new InheritableThreadLocal<>();
+    /** Inherited, because Ratis constructs the log on pool threads that it starts itself. Weak, because the JDK's shared threads inherit it too. */
+    private static final ThreadLocal<@Nullable WeakReference<FatalErrors>> OWNER = new InheritableThreadLocal<>();
 
     private StoreThreads() {}
 
@@ -36,8 +37,8 @@ public final class StoreThreads {
      * meanwhile.
      */
     public static <T> T ownedBy(FatalErrors store, Supplier<T> work) {
-        FatalErrors outer = OWNER.get();
-        OWNER.set(store);
+        WeakReference<FatalErrors> outer = OWNER.get();
+        OWNER.set(new WeakReference<>(store));
         try {
             return work.get();
         } finally {
@@ -65,9 +66,15 @@ public final class StoreThreads {
         return new StoreTimer(daemon(name, owner), owner);
     }
 
+    /** Returns whether the thread was created here, or by such a thread. */
+    public static boolean contains(Thread thread) {
+        return THREADS.equals(thread.getThreadGroup());
+    }
+
     /** Without a store, as for a CLI connection, errors are only logged. */
     private static FatalErrors owner() {
-        FatalErrors owner = OWNER.get();
+        WeakReference<FatalErrors> inherited = OWNER.get();
+        FatalErrors owner = inherited == null ? null : inherited.get();
         return owner == null ? new FatalErrors() : owner;
     }
 

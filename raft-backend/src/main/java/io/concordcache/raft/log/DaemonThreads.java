@@ -4,7 +4,7 @@ import java.util.concurrent.ThreadFactory;
 
 /**
  * Creates plain daemon threads, which inherit the thread group and context class loader of their creator. A store's own threads
- * come from {@code raft.commit.Threads} instead, which also reports their errors to the store.
+ * come from {@code raft.commit.StoreThreads} instead, which also reports their errors to the store.
  */
 public final class DaemonThreads {
     private DaemonThreads() {}

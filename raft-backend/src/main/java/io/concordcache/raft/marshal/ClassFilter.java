@@ -65,15 +65,18 @@ public final class ClassFilter {
         ALLOWED_WITH_FIELDS
     }
 
+    private static final List<Verdict> VERDICTS = List.of(Verdict.values());
+
     private final FilterMode mode;
     private final Set<Class<?>> declared;
     private final Set<Class<?>> reachable;
     private final ClassPatterns patterns;
 
-    private final ClassValue<Verdict> verdicts = new ClassValue<>() {
+    /** Indexes of {@link #VERDICTS}: a constant that is attached to a JDK class would pin this class loader. */
+    private final ClassValue<Integer> verdicts = new ClassValue<>() {
         @Override
-        protected Verdict computeValue(Class<?> type) {
-            return verdictFor(type);
+        protected Integer computeValue(Class<?> type) {
+            return VERDICTS.indexOf(verdictFor(type));
         }
     };
 
@@ -144,7 +147,7 @@ public final class ClassFilter {
      * checked separately.
      */
     public boolean allows(Class<?> type) {
-        return verdicts.get(element(type)) != Verdict.DENIED || onlyWarnsAbout(element(type));
+        return VERDICTS.get(verdicts.get(element(type))) != Verdict.DENIED || onlyWarnsAbout(element(type));
     }
 
     private boolean onlyWarnsAbout(Class<?> element) {
@@ -210,7 +213,7 @@ public final class ClassFilter {
         /** Returns whether the class is allowed without a warning. */
         boolean admits(Class<?> type) {
             Class<?> element = element(type);
-            Verdict verdict = verdicts.get(element);
+            Verdict verdict = VERDICTS.get(verdicts.get(element));
             // A URL[] is written with StoredUrl elements.
             if (verdict == Verdict.ALLOWED || (type.isArray() && element == URL.class)) {
                 return true;

@@ -2,6 +2,7 @@ package io.concordcache.raft.node;
 
 import io.concordcache.raft.management.StoreBean;
 import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.ratis.link.NettyThreadLocals;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.StoreSettings;
@@ -32,7 +33,17 @@ public final class NodeRegistry {
     /** The prefix of a class path URI, which may resolve to a different resource for each application. */
     private static final String RESOURCE = "concord:classpath:";
 
+    static {
+        LibraryThreads.startJdkTimer();
+    }
+
     private NodeRegistry() {}
+
+    private static boolean isEmpty() {
+        synchronized (NODES) {
+            return NODES.isEmpty();
+        }
+    }
 
     /** The key of a store; without an owner, all users of the URI share it. */
     private record StoreKey(URI uri, @Nullable Object owner) {}
@@ -145,6 +156,10 @@ public final class NodeRegistry {
                     NODES.remove(place);
                 }
                 closed.complete(true);
+                NettyThreadLocals.release();
+            }
+            if (running != null) {
+                LibraryThreads.awaitEnd(NODES, NodeRegistry::isEmpty);
             }
         }
     }
@@ -196,6 +211,8 @@ public final class NodeRegistry {
         } catch (RuntimeException | Error e) {
             node.close();
             throw e;
+        } finally {
+            NettyThreadLocals.release();
         }
     }
 

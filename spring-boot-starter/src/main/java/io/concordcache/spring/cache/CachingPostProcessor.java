@@ -6,7 +6,6 @@ import io.concordcache.transactions.OffloadExecutor;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -16,6 +15,9 @@ import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.cache.jcache.JCacheCacheManager;
 import org.springframework.cache.jcache.interceptor.DefaultJCacheOperationSource;
 import org.springframework.cache.jcache.interceptor.JCacheInterceptor;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.env.Environment;
@@ -24,7 +26,8 @@ import org.springframework.core.env.Environment;
  * Replaces Spring's JCache manager and its cache interceptors with subclasses, after Spring Boot and the application
  * have configured them. The application's own subclasses are not replaced. Thread-safe.
  */
-public final class CachingPostProcessor implements BeanPostProcessor, PriorityOrdered {
+public final class CachingPostProcessor
+        implements BeanPostProcessor, PriorityOrdered, ApplicationListener<ContextClosedEvent> {
     /** Threads that wait for the store on behalf of event loops; further calls queue. */
     private static final int MAX_THREADS = 64;
 
@@ -36,7 +39,7 @@ public final class CachingPostProcessor implements BeanPostProcessor, PriorityOr
     private final Map<String, SpringCacheManager> managers = new ConcurrentHashMap<>();
 
     /** Never shut down: calls after shutdown fail on the closed manager, and idle threads exit. */
-    private final Executor pool;
+    private final OffloadExecutor pool;
 
     private volatile Supplier<CacheErrorHandler> springHandler = SimpleCacheErrorHandler::new;
     private volatile Supplier<CacheErrorHandler> jcacheHandler = SimpleCacheErrorHandler::new;
@@ -57,6 +60,15 @@ public final class CachingPostProcessor implements BeanPostProcessor, PriorityOr
     @Override
     public int getOrder() {
         return Ordered.LOWEST_PRECEDENCE;
+    }
+
+    /** Idle threads must not outlive an undeployed application. */
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+        if (event.getApplicationContext() instanceof ConfigurableApplicationContext context
+                && beans.equals(context.getBeanFactory())) {
+            pool.stopIdling();
+        }
     }
 
     /** By bean name. */

@@ -194,6 +194,7 @@ public final class MemberChannels implements AutoCloseable {
     /** New streams use a new connection, for which a load balancer can choose another member. Open streams continue. */
     public void reconnectStreams(Member member) {
         channels.replace(targetOf(member));
+        NettyThreadLocals.release();
     }
 
     private MemberConnection connection(Member member) {
@@ -261,6 +262,7 @@ public final class MemberChannels implements AutoCloseable {
             close();
             if (channel.getState(false) == ConnectivityState.CONNECTING) {
                 channel.enterIdle();
+                NettyThreadLocals.release();
             }
         }
 
@@ -271,11 +273,13 @@ public final class MemberChannels implements AutoCloseable {
 
         public void request(int count) {
             call.request(count);
+            NettyThreadLocals.release();
         }
 
         @Override
         public void close() {
             call.cancel("closed by the caller", null);
+            NettyThreadLocals.release();
         }
     }
 
@@ -293,6 +297,7 @@ public final class MemberChannels implements AutoCloseable {
             return call;
         } finally {
             Context.ROOT.detach(outer);
+            NettyThreadLocals.release();
         }
     }
 

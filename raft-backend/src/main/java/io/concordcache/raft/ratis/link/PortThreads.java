@@ -1,6 +1,9 @@
 package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.commit.StoreThreads;
+import io.concordcache.raft.log.DaemonThreads;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
@@ -17,9 +20,12 @@ public final class PortThreads implements AutoCloseable {
     private final EventLoopGroup threads =
             new NioEventLoopGroup(ACCEPTING_AND_SERVING, StoreThreads.daemon("concord-port"));
 
+    /** gRPC's shared executor would never stop, because each TLS connection retains it. */
+    private final ExecutorService calls = Executors.newCachedThreadPool(DaemonThreads.named("concord-grpc"));
+
     /** Configures the server to use these threads. */
     public NettyServerBuilder serve(NettyServerBuilder server) {
-        return server.bossEventLoopGroup(threads).workerEventLoopGroup(threads);
+        return server.bossEventLoopGroup(threads).workerEventLoopGroup(threads).executor(calls);
     }
 
     /** Call this after the server has stopped. Waits for the threads, because only then is the port free. */
@@ -27,5 +33,6 @@ public final class PortThreads implements AutoCloseable {
     public void close() {
         boolean unused =
                 threads.shutdownGracefully(0, END_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(2 * END_MILLIS);
+        calls.shutdown();
     }
 }
