@@ -10,6 +10,7 @@ import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.statement.Mutation;
 import io.concordcache.hibernate.statement.StatementListener;
 import io.concordcache.raft.local.LocalStore;
 import java.lang.reflect.Field;
@@ -123,8 +124,9 @@ class DifferentialCanaryTest {
     private static void ignoreMutations(RegionContext context, BiPredicate<Object, Object> isIgnored)
             throws ReflectiveOperationException {
         Object real = field(context, "invalidator").get(context);
-        InvocationHandler filter = (proxy, method, arguments) ->
-                method.getName().equals("beforeMutation") && isIgnored.test(arguments[0], arguments[2])
+        InvocationHandler filter =
+                (proxy, method, arguments) -> method.getName().equals("beforeMutation")
+                                && isIgnored.test(arguments[0], ((Mutation) arguments[1]).instance())
                         ? (Runnable) () -> {}
                         : method.invoke(real, arguments);
         field(context, "invalidator")
