@@ -15,6 +15,7 @@ import jakarta.enterprise.inject.build.compatible.spi.SkipIfPortableExtensionPre
 import jakarta.enterprise.inject.build.compatible.spi.Validation;
 import jakarta.enterprise.lang.model.declarations.ClassInfo;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import javax.cache.annotation.CachePut;
 import javax.cache.annotation.CacheRemove;
@@ -24,6 +25,13 @@ import javax.cache.annotation.CacheResult;
 /** The build compatible extension that enables the cache annotations in CDI Lite containers. Runs at build time. */
 @SkipIfPortableExtensionPresent(CacheAnnotationsExtension.class)
 public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
+    private static final List<String> PANACHE_ENTITIES = List.of(
+            "io.quarkus.hibernate.orm.panache.PanacheEntity",
+            "io.quarkus.hibernate.reactive.panache.PanacheEntity",
+            "io.quarkus.mongodb.panache.PanacheMongoEntity",
+            "io.quarkus.mongodb.panache.reactive.ReactivePanacheMongoEntity");
+
+    private final Set<String> bound = new HashSet<>();
     private final Set<String> reported = new HashSet<>();
     private final IneffectiveAnnotations ineffective = new IneffectiveAnnotations();
 
@@ -39,6 +47,15 @@ public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
             // manager
         }
         BeanClasses.all().forEach(type -> classes.add(type.getName()));
+        // Quarkus presents a class for enhancement only if its superclasses are in a bean archive.
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        for (String entity : PANACHE_ENTITIES) {
+            for (String name : List.of(entity, entity + "Base")) {
+                if (loader != null && loader.getResource(name.replace('.', '/') + ".class") != null) {
+                    classes.add(name);
+                }
+            }
+        }
     }
 
     /** Binds the interceptor to the annotated methods of a class. Called by the container. */
@@ -50,6 +67,7 @@ public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
         ClassModel model = LangModelClassReader.of(type.info());
         ineffective.addClass(model);
         Set<String> affected = MethodRules.affected(model);
+        bound.addAll(affected);
         for (MethodConfig method : type.methods()) {
             if (LangModelClassReader.isDeclaredByClass(method.info())
                     && affected.contains(LangModelClassReader.id(method.info()))) {
@@ -67,6 +85,13 @@ public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
                 ineffective.addManagedClass(each.name());
             }
             ineffective.addBean(model);
+            ineffective.addWarnings(MethodRules.affected(model).stream()
+                    .filter(method -> !bound.contains(method))
+                    .map(method -> method
+                            + ": its cache annotation has no effect, because the container does not let extensions enhance "
+                            + model.name()
+                            + "; annotate the method itself, in a class whose superclasses are all in bean archives")
+                    .toList());
             ineffective.addWarnings(LangModelClassReader.ignoredAnnotationWarnings(bean.declaringClass(), model));
             for (String problem : MethodRules.check(model)) {
                 if (reported.add(problem)) {

@@ -9,6 +9,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheResult;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -72,5 +73,23 @@ class IneffectiveAnnotationsTest {
                 .map(warning -> warning.substring(warning.indexOf('$') + 1, warning.indexOf('(')))
                 .containsExactlyInAnyOrder(
                         "Entity.finder", "Entity.delete", "Catalog.ofInterface", "Service.stream", "Service.failing");
+    }
+
+    @CacheResult
+    public abstract static class CachedBase {}
+
+    @ApplicationScoped
+    public static class Unenhanced extends CachedBase {
+        public String find(String name) {
+            return name;
+        }
+    }
+
+    @Test
+    void aBeanThatTheContainerDoesNotEnhanceIsReported() {
+        try (LogLines log = new LogLines("")) {
+            Container.ARC.start(Unenhanced.class).close();
+            assertThat(log.all()).anyMatch(line -> line.contains("Unenhanced.find") && line.contains("has no effect"));
+        }
     }
 }
