@@ -924,6 +924,7 @@
         <module>tests/quarkus</module>
         <module>examples/quarkus</module>
         <module>examples/jakarta</module>
+        <module>examples/jakarta-quarkus</module>
       </modules>
     </profile>
   </profiles>

@@ -14,7 +14,7 @@
   <artifactId>concord-examples-jakarta</artifactId>
   <packaging>war</packaging>
   <name>Concord examples in Jakarta EE</name>
-  <description>A web application for WildFly and Open Liberty</description>
+  <description>A web application for WildFly, Open Liberty and Quarkus</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -55,6 +55,20 @@
       <version>${hibernate.oldest.version}</version>
       <scope>provided</scope>
     </dependency>
+    <!-- builds the Quarkus packaging before the tests -->
+    <dependency>
+      <groupId>io.concordcache</groupId>
+      <artifactId>concord-examples-jakarta-quarkus</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
@@ -80,6 +94,11 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -1,21 +1,25 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <persistence xmlns="https://jakarta.ee/xml/ns/persistence" version="3.0">
-  <persistence-unit name="countries" transaction-type="JTA">
+  <persistence-unit name="example" transaction-type="JTA">
     <provider>org.hibernate.jpa.HibernatePersistenceProvider</provider>
-    <jta-data-source>java:comp/DefaultDataSource</jta-data-source>
+    <class>io.concordcache.examples.jakarta.Country</class>
+    <class>io.concordcache.examples.jakarta.City</class>
+    <class>io.concordcache.examples.jakarta.Product</class>
     <shared-cache-mode>ENABLE_SELECTIVE</shared-cache-mode>
     <properties>
       <property name="hibernate.cache.region.factory_class" value="concord"/>
-      <property name="hibernate.cache.concord.uri" value="concord:local"/>
       <property name="hibernate.cache.region_prefix" value="example"/>
+      <property name="hibernate.cache.use_query_cache" value="true"/>
+      <property name="hibernate.collectioncache.io.concordcache.examples.jakarta.Country.cities" value="read-write"/>
       <!-- Otherwise WildFly replaces the region factory with Infinispan -->
       <property name="wildfly.jpa.regionfactory" value="false"/>
       <property name="hibernate.cache.infinispan.shared" value="false"/>
       <!-- Hibernate 6.6 looks up a class on every class load, which recurses endlessly in Open Liberty -->
       <property name="hibernate.enhancer.enableDirtyTracking" value="false"/>
       <property name="hibernate.enhancer.enableLazyInitialization" value="false"/>
-      <property name="hibernate.generate_statistics" value="true"/>
-      <property name="jakarta.persistence.schema-generation.database.action" value="drop-and-create"/>
+      <!-- Quarkus builds the mapping without a connection -->
+      <property name="hibernate.dialect" value="org.hibernate.dialect.H2Dialect"/>
+      <property name="hibernate.hbm2ddl.auto" value="update"/>
     </properties>
   </persistence-unit>
 </persistence>

@@ -3,20 +3,24 @@ package io.concordcache.examples.jakarta;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
-import org.hibernate.annotations.Cache;
-import org.hibernate.annotations.CacheConcurrencyStrategy;
+import jakarta.persistence.OneToMany;
+import java.util.HashSet;
+import java.util.Set;
 
 /** An entity stored in the second-level cache. */
 @Entity
 @Cacheable
-@Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
 public class Country {
     @Id
     String code;
 
     String name;
 
-    /** For Hibernate. */
+    /** Cached by a property of the persistence unit, because JPA has no annotation for it. */
+    @OneToMany(mappedBy = "country")
+    Set<City> cities = new HashSet<>();
+
+    /** For JPA. */
     protected Country() {}
 
     Country(String code, String name) {

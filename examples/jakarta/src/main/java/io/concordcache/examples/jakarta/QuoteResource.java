@@ -1,6 +1,6 @@
 package io.concordcache.examples.jakarta;
 
-import io.concordcache.raft.store.StoreHolder;
+import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -8,36 +8,61 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.MediaType;
-import javax.cache.CacheManager;
+import java.sql.Timestamp;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
-/** Serves quotes and cache statistics over HTTP. */
+/** Serves quotes. */
 @Path("quotes")
 @Produces(MediaType.TEXT_PLAIN)
+@RequestScoped
 public class QuoteResource {
     @Inject
     Quotes quotes;
 
-    @Inject
-    CacheManager manager;
+    /** Lists the kinds of quotes, without using a cache. */
+    @GET
+    public String index() {
+        return "items,background,baskets,deliveries";
+    }
 
     @GET
-    @Path("{item}")
-    public String quote(@PathParam("item") String item) {
-        return quotes.quote(item).price().toPlainString();
+    @Path("items/{item}")
+    public String item(@PathParam("item") String item) {
+        return quotes.forItem(item).toString();
+    }
+
+    /** Calls the service on a thread that the container does not manage. */
+    @GET
+    @Path("background/{item}")
+    public String itemInBackground(@PathParam("item") String item) throws Exception {
+        return CompletableFuture.supplyAsync(() -> quotes.forItem(item))
+                .get(1, TimeUnit.MINUTES)
+                .toString();
     }
 
     @DELETE
-    @Path("{item}")
-    public void forget(@PathParam("item") String item) {
-        quotes.forget(item);
+    @Path("items/{item}")
+    public void forgetItem(@PathParam("item") String item) {
+        quotes.forgetItem(item);
     }
 
     @GET
-    public String statistics() {
-        long hits = manager.unwrap(StoreHolder.class).store().metrics().caches().stream()
-                .filter(cache -> cache.name().equals("quotes"))
-                .mapToLong(cache -> cache.use().hits())
-                .sum();
-        return "asked " + quotes.asked() + ", hits " + hits;
+    @Path("baskets/{item}/{quantity}")
+    public String basket(@PathParam("item") String item, @PathParam("quantity") int quantity) {
+        return quotes.forBasket(new Basket(item, quantity)).toString();
+    }
+
+    @DELETE
+    @Path("baskets/{item}/{quantity}")
+    public void forgetBasket(@PathParam("item") String item, @PathParam("quantity") int quantity) {
+        quotes.forgetBasket(new Basket(item, quantity));
+    }
+
+    @GET
+    @Path("deliveries/{time}")
+    public String delivery(@PathParam("time") String time) {
+        return quotes.forDelivery(Timestamp.from(Instant.parse(time))).toString();
     }
 }

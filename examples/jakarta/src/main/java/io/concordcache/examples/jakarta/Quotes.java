@@ -1,29 +1,35 @@
 package io.concordcache.examples.jakarta;
 
 import jakarta.enterprise.context.ApplicationScoped;
-import java.math.BigDecimal;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Date;
 import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheResult;
 
-/** A slow service, cached with the JSR-107 annotations. */
+/** A slow service, cached with the JSR-107 annotations. No code creates its caches. */
 @ApplicationScoped
 public class Quotes {
-    private final AtomicInteger asked = new AtomicInteger();
-
     @CacheResult(cacheName = "quotes")
-    public Quote quote(String item) {
-        asked.incrementAndGet();
-        return new Quote(item, new BigDecimal(item.length()));
+    public Quote forItem(String item) {
+        return Quote.of(item);
+    }
+
+    @CacheResult(cacheName = "baskets")
+    public Quote forBasket(Basket basket) {
+        return Quote.of(basket.toString());
+    }
+
+    @CacheResult
+    public Quote forDelivery(Date time) {
+        return Quote.of(time.toInstant().toString());
     }
 
     @CacheRemove(cacheName = "quotes")
-    public void forget(String item) {
+    public void forgetItem(String item) {
         // the annotation removes the entry
     }
 
-    /** Returns the number of calls that were not served from the cache. */
-    public int asked() {
-        return asked.get();
+    @CacheRemove(cacheName = "baskets")
+    public void forgetBasket(Basket basket) {
+        // the annotation removes the entry
     }
 }

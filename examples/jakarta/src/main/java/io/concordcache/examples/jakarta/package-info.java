@@ -1,4 +1,4 @@
-/** A Jakarta EE web application that uses Concord for the JSR-107 annotations and as Hibernate's second-level cache. */
+/** A web application that uses only standard APIs, and runs unchanged in WildFly, Open Liberty and Quarkus. */
 @NullMarked
 package io.concordcache.examples.jakarta;
 

@@ -10,36 +10,59 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 /** An application server process with the application deployed. */
 final class Server implements AutoCloseable {
+    /** With fewer than two threads, {@code supplyAsync} would not use the common pool, as it does on larger machines. */
+    static final String JVM_OPTIONS =
+            "-Xmx768m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=4";
+
     private static final Duration START = Duration.ofMinutes(5);
 
-    private final HttpClient http = HttpClient.newHttpClient();
+    /** The message ids of WildFly and Open Liberty, which keep running without the application. */
+    private static final Pattern DEPLOYMENT_FAILURE = Pattern.compile("WFLYSRV0026|CWWKZ000[24]E");
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Process process;
     private final String address;
     private final int healthPort;
+    private final Path log;
 
-    /** Starts a server that listens on these loopback ports, and waits for the application. */
+    /** Starts a server that listens on these loopback ports. */
     Server(int port, int healthPort, Path log, ProcessBuilder command) throws IOException {
         this.healthPort = healthPort;
-        address = "http://127.0.0.1:" + port + "/";
+        address = "http://127.0.0.1:" + port + "/example/";
+        this.log = log;
         process = command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
-        try {
-            await().atMost(START).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
-                assertThat(process.isAlive()).as("the server runs; see %s", log).isTrue();
-                return call("GET", "example/quotes", "").statusCode() == 200;
-            });
-        } catch (RuntimeException | AssertionError e) {
-            close();
-            throw e;
-        }
+    }
+
+    /** Waits until the application responds, without using a cache. */
+    void awaitStart() {
+        await("the application; see " + log)
+                .atMost(START)
+                .pollInterval(Duration.ofMillis(500))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> {
+                    assertThat(process.isAlive())
+                            .as("the server runs; see %s", log)
+                            .isTrue();
+                    assertThat(DEPLOYMENT_FAILURE
+                                    .matcher(Files.readString(log, StandardCharsets.ISO_8859_1))
+                                    .find())
+                            .as("the deployment failed; see %s", log)
+                            .isFalse();
+                    return status("GET", "quotes", "") == 200;
+                });
     }
 
     static int freePort() throws IOException {
@@ -60,6 +83,10 @@ final class Server implements AutoCloseable {
         successful(call("DELETE", path, ""));
     }
 
+    int status(String method, String path, String body) throws IOException, InterruptedException {
+        return call(method, path, body).statusCode();
+    }
+
     /** Returns the MicroProfile Health readiness response. */
     String readiness() throws Exception {
         return successful(send(URI.create("http://127.0.0.1:" + healthPort + "/health/ready"), "GET", ""));
@@ -70,8 +97,7 @@ final class Server implements AutoCloseable {
         return answer.body();
     }
 
-    private HttpResponse<String> call(String method, String path, String body)
-            throws IOException, InterruptedException {
+    HttpResponse<String> call(String method, String path, String body) throws IOException, InterruptedException {
         return send(URI.create(address + path), method, body);
     }
 

@@ -6,11 +6,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Runs the application in WildFly, with the server's own Hibernate. */
-class WildFlyIT extends ServerContract {
-    private static final String PROFILE = "standalone-microprofile.xml";
+class WildFlyIT extends WarContract {
+    private static final String PROFILE = "standalone.xml";
+    private static final String HEALTH_EXTENSION =
+            "<extension module='org.wildfly.extension.microprofile.health-smallrye'/>";
+    private static final String HEALTH_SUBSYSTEM =
+            "<subsystem xmlns='urn:wildfly:microprofile-health-smallrye:3.0' security-enabled='false'/>";
+
+    WildFlyIT() {
+        super("WildFly");
+    }
 
     @Override
-    Server start(Path directory, Path war, String jdbcUrl) throws IOException {
+    Server deploy(Path directory, Path war, String jdbcUrl) throws IOException {
         Path home = Path.of(System.getProperty("wildfly.home"));
         configure(home.resolve("standalone/configuration"), directory.resolve("configuration"), jdbcUrl);
         Files.copy(
@@ -30,6 +38,7 @@ class WildFlyIT extends ServerContract {
                 "-Djboss.management.https.port=" + Server.freePort());
         command.environment().put("LAUNCH_JBOSS_IN_BACKGROUND", "true");
         command.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        command.environment().put("JAVA_OPTS", Server.JVM_OPTIONS + " -Djava.net.preferIPv4Stack=true");
         return new Server(port, management, Path.of("target", "wildfly-" + directory.getFileName() + ".log"), command);
     }
 
@@ -42,8 +51,8 @@ class WildFlyIT extends ServerContract {
         }
         String profile = Files.readString(defaults.resolve(PROFILE))
                 .replaceFirst("jdbc:h2:mem:[^<]*", jdbcUrl)
-                // These subsystems would export to a collector that the test does not run.
-                .replaceAll("<subsystem xmlns=\"urn:wildfly:(microprofile-|open)telemetry:[^>]*/>", "");
+                .replace("</extensions>", HEALTH_EXTENSION + "</extensions>")
+                .replace("</profile>", HEALTH_SUBSYSTEM + "</profile>");
         Files.writeString(configuration.resolve(PROFILE), profile);
     }
 }

@@ -9,7 +9,7 @@ import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
 
-/** Reports the store's readiness to MicroProfile Health. */
+/** The manual's optional readiness check, which a test adds to the WAR. */
 @Readiness
 @ApplicationScoped
 public class StoreHealth implements HealthCheck {

@@ -8,19 +8,18 @@ import javax.cache.CacheManager;
 import javax.cache.Caching;
 import javax.cache.annotation.GeneratedCacheKey;
 
-/** Produces the application's cache manager, which the caching annotations also use. */
+/** The manual's optional producer of the cache manager, which a test adds to the WAR. */
 @ApplicationScoped
 public class Caches {
     @Produces
     @ApplicationScoped
     CacheManager open() {
-        CacheManager manager = Caching.getCachingProvider("io.concordcache.jcache.ConcordCachingProvider")
-                .getCacheManager();
+        ClassLoader loader = Caches.class.getClassLoader();
+        CacheManager manager = Caching.getCachingProvider(loader).getCacheManager();
         manager.createCache(
-                "quotes",
-                ConcordConfiguration.builder(GeneratedCacheKey.class, Quote.class)
-                        .maxEntries(10_000)
-                        .statistics(true)
+                "prices",
+                ConcordConfiguration.builder(GeneratedCacheKey.class, Integer.class)
+                        .maxEntries(50_000)
                         .build());
         return manager;
     }

@@ -1,0 +1,5 @@
+/** The enterprise beans, which the Quarkus build omits. */
+@NullMarked
+package io.concordcache.examples.jakarta.ejb;
+
+import org.jspecify.annotations.NullMarked;
