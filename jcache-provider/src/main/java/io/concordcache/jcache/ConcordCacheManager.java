@@ -24,6 +24,7 @@ import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreHolder;
 import io.concordcache.raft.store.Tracing;
+import java.lang.ref.Cleaner;
 import java.lang.reflect.Type;
 import java.net.URI;
 import java.util.Collections;
@@ -77,6 +78,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private final ExecutorService executor;
     private final AsyncThreads asyncThreads;
     private final ManagerCleanup cleanup;
+    private final Cleaner.Cleanable whenAbandoned;
     private final Map<String, CacheComponents<?, ?>> caches = new ConcurrentHashMap<>();
     private final Set<String> everOpened = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> openedIds = new ConcurrentHashMap<>();
@@ -101,7 +103,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         this.executor = newExecutor();
         this.asyncThreads = new AsyncThreads(executor, settings.node().operationTimeout());
         this.cleanup = new ManagerCleanup(opening, executor, uri.toString());
-        CacheBeans.registerCleanup(this, cleanup::closeAbandoned);
+        whenAbandoned = CacheBeans.registerCleanup(this, cleanup::closeAbandoned);
     }
 
     /** Creates the on-demand thread pool for listeners, {@code loadAll} and asynchronous calls. */
@@ -646,6 +648,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         provider.closedCaches(uri).putAll(openedIds);
         provider.unregister(this);
         cleanup.close();
+        whenAbandoned.clean(); // a registered action pins this class loader
     }
 
     @Override

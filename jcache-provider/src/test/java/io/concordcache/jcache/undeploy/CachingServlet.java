@@ -33,7 +33,8 @@ import javax.cache.expiry.TouchedExpiryPolicy;
 public final class CachingServlet extends HttpServlet {
     private static final long serialVersionUID = 1;
 
-    private transient Cache<Object, Object> cache;
+    /** Static, as in many applications, so it is reachable for as long as the class loader. */
+    private static Cache<Object, Object> cache;
 
     public record Sku(String name, LocalDate since) implements Serializable {}
 
