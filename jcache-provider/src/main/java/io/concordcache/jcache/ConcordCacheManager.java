@@ -82,6 +82,13 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private final Map<String, CacheComponents<?, ?>> caches = new ConcurrentHashMap<>();
     private final Set<String> everOpened = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> openedIds = new ConcurrentHashMap<>();
+
+    /** Listed before they were open. Frameworks open every listed cache, which must not fail the application's {@code createCache}. */
+    private final Set<String> discovered = ConcurrentHashMap.newKeySet();
+
+    /** Discovered caches that {@code createCache} has opened again. They stay open for their users. */
+    private final Set<CacheComponents<?, ?>> superseded = ConcurrentHashMap.newKeySet();
+
     private final Set<String> expiringByCode = ConcurrentHashMap.newKeySet();
     private final Map<String, Set<Type>> declaredTypes = new ConcurrentHashMap<>();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -250,7 +257,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
      * <p>Changes to the bounds and expiry in this node's configuration and settings are applied to an existing cache,
      * for all its users. Defaults and patterns do not replace what others have set for this cache.
      *
-     * @throws CacheException if this manager already has a cache of this name open; if the existing cache has different
+     * @throws CacheException if this manager already has a cache of this name open, unless it found it through {@link #getCacheNames}; if the existing cache has different
      *     types; or if a factory of the configuration fails, in which case its exception is the cause and nothing was
      *     created
      * @throws UnsupportedOperationException if the configuration requests store-by-reference
@@ -267,7 +274,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
                     + " use setStoreByValue(true)");
         }
         synchronized (caches) {
-            if (hasOpen(cacheName)) {
+            if (hasOpen(cacheName) && !discovered.contains(cacheName)) {
                 throw new CacheException("cache '" + cacheName + "' already exists in this cache manager");
             }
             CacheSettings cacheSettings = settings.cacheSettings(cacheName);
@@ -285,6 +292,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
                         cacheName, complete, !byCode.isEternal(), objects.expiry(), settings);
                 CacheCreator creation = creator(cacheName);
                 CacheInfo info = translatingFailures(cacheName, () -> creation.create(request));
+                supersede(cacheName);
                 ConcordCache<K, V> cache = cache(info, complete, objects);
                 if (byCode.isEternal()) {
                     expiringByCode.remove(cacheName);
@@ -292,9 +300,20 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
                     expiringByCode.add(cacheName);
                 }
                 register(cache.open(), info);
+                discovered.remove(cacheName);
                 factory.done();
                 return cache;
             }
+        }
+    }
+
+    private void supersede(String cacheName) {
+        CacheComponents<?, ?> earlier = caches.get(cacheName);
+        if (earlier != null) {
+            // The new instance needs the names of the MXBeans.
+            earlier.enableStatistics(false);
+            earlier.enableManagement(false);
+            superseded.add(earlier);
         }
     }
 
@@ -308,7 +327,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     }
 
     List<CacheComponents<?, ?>> openCaches() {
-        return List.copyOf(caches.values());
+        return Stream.concat(caches.values().stream(), superseded.stream()).toList();
     }
 
     /** Returns whether the cache was last opened with an expiry policy from the application's code. */
@@ -521,7 +540,9 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
      */
     @Override
     public Iterable<String> getCacheNames() {
-        return Collections.unmodifiableSet(listedNames());
+        Set<String> names = listedNames();
+        names.stream().filter(name -> !openedIds.containsKey(name)).forEach(discovered::add);
+        return Collections.unmodifiableSet(names);
     }
 
     /** Returns the names of the caches that are open in this manager. Does not block. */
@@ -629,18 +650,19 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
 
     void unregister(CacheComponents<?, ?> cache) {
         caches.remove(cache.facade.getName(), cache);
+        superseded.remove(cache);
     }
 
     /** Closes the caches that this manager opened, and the store if no other manager uses it. */
     @Override
     public void close() {
         long began = System.nanoTime();
-        caches.values().forEach(cache -> cache.async.awaitWrites(began));
+        openCaches().forEach(cache -> cache.async.awaitWrites(began));
         if (!closed.compareAndSet(false, true)) {
             return;
         }
         deferred.close();
-        caches.values().forEach(CacheComponents::close);
+        openCaches().forEach(CacheComponents::close);
         NodeRegistry.Node open = pendingStore.nodeIfOpen();
         if (open != null) {
             poller(open).remove(this);

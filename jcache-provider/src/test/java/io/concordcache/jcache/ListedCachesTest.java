@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.config.SettingsLoader;
+import io.concordcache.raft.member.GrpcWarmup;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
+import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.configuration.FactoryBuilder.SingletonFactory;
 import javax.cache.configuration.MutableConfiguration;
@@ -45,6 +47,7 @@ class ListedCachesTest {
 
     @Test
     void nodesListEachOthersCachesWhileTheStoreResponds() throws IOException {
+        GrpcWarmup.run();
         String address = RolesFixture.freeAddresses().get(0);
         CacheManager member = open("members=" + address);
         CacheManager client = open("servers=" + address + "&operation-timeout=2s&caches.carts.max-entries=5");
@@ -80,5 +83,26 @@ class ListedCachesTest {
                         .load(uri, getClass().getClassLoader(), null)
                         .describe())
                 .contains("[::1]:7800", "[::1]:7801");
+    }
+
+    @Test
+    void createCacheSucceedsAfterAFrameworkHasOpenedAllListedCaches() {
+        MutableConfiguration<String, Integer> configuration =
+                new MutableConfiguration<String, Integer>().setStatisticsEnabled(true);
+        CacheManager first = open("cluster.name=listed");
+        first.createCache("carts", new MutableConfiguration<>());
+        CacheManager second = provider.getCacheManager(
+                first.getURI(), new ClassLoader(getClass().getClassLoader()) {});
+        Cache<String, Integer> listed =
+                second.getCache(second.getCacheNames().iterator().next());
+
+        Cache<String, Integer> created = second.createCache("carts", configuration);
+        created.put("anna", 1);
+
+        assertThat(listed.get("anna")).isEqualTo(1);
+        assertThat(second.<String, Integer>getCache("carts")).isSameAs(created);
+        assertThatThrownBy(() -> second.createCache("carts", configuration)).hasMessageContaining("already exists");
+        second.close();
+        assertThat(listed.isClosed()).isTrue();
     }
 }
