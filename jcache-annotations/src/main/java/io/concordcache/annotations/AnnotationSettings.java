@@ -9,7 +9,7 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
- * Settings for the cache annotations, supplied as a CDI bean of this type or as system properties with the prefix
+ * Settings for the cache annotations, supplied as a CDI bean of this type or as system or MicroProfile Config properties with the prefix
  * {@code jcache.annotations.}. Immutable.
  *
  * @param createCaches which missing caches are created on first use: property {@code create-caches}, {@code generated},
@@ -34,6 +34,9 @@ public record AnnotationSettings(
     private static final String SNAPSHOT_AGE = PREFIX + "snapshot-age-millis";
 
     private static final String ON_UNAVAILABLE = PREFIX + "on-unavailable";
+
+    /** The names of all properties, with their prefix. */
+    public static final List<String> PROPERTY_NAMES = List.of(CREATE_CACHES, STATISTICS, SNAPSHOT_AGE, ON_UNAVAILABLE);
 
     /** The settings that apply when no property is set. */
     public static final AnnotationSettings DEFAULTS = new AnnotationSettings(CreateCaches.ALL, false);
@@ -87,11 +90,10 @@ public record AnnotationSettings(
      *     lists the valid ones
      */
     public static AnnotationSettings from(Properties properties) {
-        List<String> known = List.of(CREATE_CACHES, STATISTICS, SNAPSHOT_AGE, ON_UNAVAILABLE);
         for (String name : properties.stringPropertyNames()) {
-            if (name.startsWith(PREFIX) && !known.contains(name)) {
+            if (name.startsWith(PREFIX) && !PROPERTY_NAMES.contains(name)) {
                 throw new IllegalArgumentException(
-                        "unknown setting " + name + "; valid settings are " + String.join(", ", known));
+                        "unknown setting " + name + "; valid settings are " + String.join(", ", PROPERTY_NAMES));
             }
         }
         return new AnnotationSettings(

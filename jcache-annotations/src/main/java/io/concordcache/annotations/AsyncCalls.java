@@ -110,11 +110,15 @@ final class AsyncCalls<A extends Annotation> {
     /** Keeps a method that runs after its call has returned from computing the result of other arguments. */
     private Invocation deferred(CallContext<A> keyed, Invocation invocation) {
         AtomicBoolean hasRun = new AtomicBoolean(); // it may modify them itself
+        CallContext<A> original = resolved.hasDefaultKeys() && keyed.knownKey() != null ? keyed.snapshot() : keyed;
         return () -> {
             if (!hasRun.get() && resolved.hasKeyChanged(keyed)) {
-                throw new CacheException(
-                        method
-                                + ": a key argument was modified between the call and the deferred run of the method; pass a copy");
+                if (!(invocation instanceof RebindableInvocation rebindable) || resolved.hasKeyChanged(original)) {
+                    throw new CacheException(
+                            method
+                                    + ": a key argument was modified between the call and the deferred run of the method; pass a copy");
+                }
+                original.bindTo(rebindable);
             }
             hasRun.set(true);
             return invocation.proceed();

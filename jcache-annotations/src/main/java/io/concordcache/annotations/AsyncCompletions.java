@@ -20,6 +20,7 @@ final class AsyncCompletions implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(AsyncCompletions.class.getName());
     private static final long MIN_POLL_MILLIS = 1;
     private static final long MAX_POLL_MILLIS = 50;
+    private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
     final OffloadOrder order = new OffloadOrder();
 
@@ -131,10 +132,20 @@ final class AsyncCompletions implements AutoCloseable {
     }
 
     @Override
-    public synchronized void close() {
-        closed = true;
-        if (watcher != null) {
-            watcher.shutdown();
+    public void close() {
+        ScheduledThreadPoolExecutor running;
+        synchronized (this) {
+            closed = true;
+            running = watcher;
+        }
+        if (running != null) {
+            running.shutdown();
+            try {
+                // A container reports the threads that outlive its application.
+                var unused = running.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import io.concordcache.annotations.key.ArgumentCopier;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Set;
@@ -42,6 +43,22 @@ final class CallContext<A extends Annotation> implements CacheKeyInvocationConte
         } catch (UnstorableKeyException e) {
             return new CallContext<>(method, target, arguments, null, e);
         }
+    }
+
+    /** Returns this call with copies of its key arguments. */
+    CallContext<A> snapshot() {
+        @Nullable Object[] copies = arguments.clone();
+        for (int position : method.keyPositions()) {
+            Object copy = ArgumentCopier.copy(arguments[position]);
+            if (method.parameterType(position).isInstance(copy)) {
+                copies[position] = copy;
+            }
+        }
+        return new CallContext<>(method, target, copies, knownKey, keyFailure);
+    }
+
+    void bindTo(RebindableInvocation invocation) {
+        invocation.setArguments(arguments);
     }
 
     @Nullable

@@ -32,6 +32,7 @@ class ArchitectureTest {
                     "org.jspecify..",
                     "io.smallrye.mutiny..",
                     "io.vertx.core",
+                    "org.eclipse.microprofile.config",
                     "io.concordcache.transactions",
                     "io.concordcache.annotations..");
 

@@ -5,6 +5,7 @@ import io.concordcache.annotations.CacheMethods;
 import io.concordcache.annotations.Components;
 import io.concordcache.annotations.MethodMeters;
 import io.concordcache.annotations.MethodStatisticsMXBean;
+import io.concordcache.annotations.RebindableInvocation;
 import io.concordcache.annotations.Transactions;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The application-scoped bean that handles the calls of annotated methods. Thread-safe.
  *
  * <p>Uses beans of these types if they exist: {@link CacheManager} (default:
- * {@code Caching.getCachingProvider().getCacheManager()}), {@link AnnotationSettings} (default: system properties),
+ * {@code Caching.getCachingProvider().getCacheManager()}), {@link AnnotationSettings} (default: MicroProfile Config or system properties),
  * {@link Transactions} (default: JTA, if available) and {@link MethodMeters}. Key generators and resolver factories
  * named in annotations are looked up as beans, or else created with their no-argument constructors.
  */
@@ -46,7 +47,7 @@ public class CacheMethodsBean {
         AnnotationSettings chosen = bean(settings, "AnnotationSettings");
         methods = new CacheMethods(
                 new Beans(beans, managers),
-                chosen == null ? AnnotationSettings.from(System.getProperties()) : chosen,
+                chosen == null ? AnnotationSettings.from(AnnotationProperties.read()) : chosen,
                 bean(meters, "MethodMeters"));
     }
 
@@ -56,7 +57,20 @@ public class CacheMethodsBean {
 
     /** Invokes the method, or returns its cached result. Public because the proxy may be in another class loader. */
     public @Nullable Object call(InvocationContext context) throws Exception {
-        return methods().call(context.getMethod(), context.getTarget(), context.getParameters(), context::proceed);
+        return methods()
+                .call(context.getMethod(), context.getTarget(), context.getParameters(), new InterceptorChain(context));
+    }
+
+    private record InterceptorChain(InvocationContext context) implements RebindableInvocation {
+        @Override
+        public @Nullable Object proceed() throws Exception {
+            return context.proceed();
+        }
+
+        @Override
+        public void setArguments(@Nullable Object[] arguments) {
+            context.setParameters(arguments);
+        }
     }
 
     /**

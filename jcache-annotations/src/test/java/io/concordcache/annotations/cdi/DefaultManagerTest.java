@@ -1,9 +1,11 @@
 package io.concordcache.annotations.cdi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.annotations.MethodKey;
 import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.config.MicroProfileApplication;
 import io.concordcache.raft.log.LogLines;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -15,6 +17,7 @@ import jakarta.inject.Inject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.Map;
 import javax.cache.CacheManager;
 import javax.cache.Caching;
 import javax.cache.annotation.CacheResult;
@@ -162,6 +165,21 @@ class DefaultManagerTest {
                     .singleElement()
                     .asString()
                     .contains("Orders", "Users");
+        }
+    }
+
+    @Test
+    void microProfileConfigSetsTheAnnotationSettings() {
+        for (boolean isVariable : new boolean[] {false, true}) {
+            try (MicroProfileApplication application = isVariable
+                            ? new MicroProfileApplication(
+                                    Map.of(), Map.of("JCACHE_ANNOTATIONS_CREATE_CACHES", "none"), Map.of())
+                            : new MicroProfileApplication(Map.of("jcache.annotations.create-caches", "none"));
+                    SeContainer started = Container.WELD.start(Quotes.class)) {
+                assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(application);
+                assertThatThrownBy(() -> started.select(Quotes.class).get().quote("tea"))
+                        .hasMessageContaining("default-manager");
+            }
         }
     }
 }

@@ -189,11 +189,13 @@ class MutinyTest {
         }
 
         @Test
-        void aModifiedArgumentIsNotCachedUnderItsOldKey() {
+        void theMethodGetsAKeyArgumentAsItWasAtTheCall() {
             List<String> items = new ArrayList<>(List.of("tea"));
-            Uni<String> first = methods.get(items, () -> item(items.get(0)));
+            Uni<String> first = methods.describe(items);
             items.set(0, "milk");
-            assertThatThrownBy(() -> result(first)).hasMessageContaining("pass a copy");
+            assertThat(result(first)).isEqualTo("[tea]");
+            assertThat(result(methods.describe(items))).isEqualTo("[milk]");
+            assertThat(result(methods.describe(List.of("tea")))).isEqualTo("[tea]");
         }
 
         @Test

@@ -36,6 +36,11 @@ public class ReactiveMethods {
         return body.get();
     }
 
+    @CacheResult
+    public Uni<String> describe(Object key) {
+        return Uni.createFrom().item(key.toString());
+    }
+
     @CacheResult(skipGet = true)
     public Uni<String> reload(@CacheKey Object key, Supplier<Uni<String>> body) {
         return body.get();
