@@ -4,6 +4,7 @@ import java.lang.annotation.Annotation;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import javax.cache.CacheException;
 import javax.cache.annotation.CacheResolverFactory;
 import org.jspecify.annotations.Nullable;
@@ -26,28 +27,51 @@ final class AsyncCalls<A extends Annotation> {
     /** Whether the method runs whatever the cache holds, and before it is changed. Its invocation then need not be deferred. */
     private final boolean runsFirst;
 
+    /** That context ends when the call returns, so the method cannot be deferred. */
+    private final boolean activatesRequestContext;
+
     AsyncCalls(ResolvedMethod<A> resolved, TransactionScopes transactions, OffloadOrder order) {
         this.resolved = resolved;
         this.method = resolved.method;
         this.transactions = transactions;
         this.order = order;
         this.runsFirst = method.kind() != Kind.RESULT && method.afterInvocation();
+        this.activatesRequestContext = Stream.concat(
+                        method.getAnnotations().stream(),
+                        Stream.of(method.getMethod().getDeclaringClass().getAnnotations()))
+                .anyMatch(each -> each.annotationType()
+                        .getName()
+                        .equals("jakarta.enterprise.context.control.ActivateRequestContext"));
     }
 
     @Nullable
     Object call(CallContext<A> call, Invocation invocation, Handler<A> handler) throws Exception {
         return switch (method.resultType()) {
-            case VALUE, FUTURE -> handler.handle(call, invocation);
+            case VALUE, FUTURE -> inline(call, invocation, handler);
             case STAGE -> stage(call, invocation, handler);
             case UNI -> lazy(call, invocation, handler);
             case MULTI -> method.kind() == Kind.RESULT ? invocation.proceed() : lazy(call, invocation, handler);
         };
     }
 
+    private @Nullable Object inline(CallContext<A> call, Invocation invocation, Handler<A> handler) throws Exception {
+        awaitOffloadedChanges(call);
+        return handler.handle(call, invocation);
+    }
+
+    /** A blocking call must not overtake the changes that an event loop has handed off. */
+    void awaitOffloadedChanges(CallContext<A> call) {
+        if (!order.isIdle()) {
+            order.await(
+                    method.getCacheName(),
+                    resolved.hasDefaultKeys() ? resolved.withKey(call).knownKey() : null);
+        }
+    }
+
     private @Nullable Object stage(CallContext<A> call, Invocation invocation, Handler<A> handler) throws Exception {
         EventLoop loop = loopToLeave();
-        if (loop == null) {
-            return handler.handle(call, invocation);
+        if (loop == null || activatesRequestContext) {
+            return inline(call, invocation, handler);
         }
         CallContext<A> keyed = resolved.withKey(call);
         // A removal cannot be deferred for a cache that fails to open, so the method must then not run.
@@ -61,14 +85,21 @@ final class AsyncCalls<A extends Annotation> {
     private Object lazy(CallContext<A> call, Invocation invocation, Handler<A> handler) throws Exception {
         // The application's generator may read the context in which the method runs, which is then the subscriber's.
         CallContext<A> keyed = runsFirst || resolved.hasDefaultKeys() ? resolved.withKey(call) : call;
-        Invocation source = runsFirst ? runNow(invocation) : deferred(keyed, invocation);
+        if (runsFirst && !resolved.wasOpened() && loopToLeave() == null) {
+            var unused = resolved.cacheToChange(keyed); // the method must not run if this fails
+        }
+        boolean runsNow = runsFirst && (resolved.wasOpened() || loopToLeave() == null);
+        Invocation source = runsNow ? runNow(invocation) : deferred(keyed, invocation);
         MutinyResults.Interception each = subscribe -> {
             EventLoop loop = loopToLeave();
             return loop == null
-                    ? handler.handle(keyed, subscribe)
+                    ? inline(keyed, subscribe, handler)
                     : offload(loop, resolved.withKey(keyed), subscribe, handler);
         };
         if (method.resultType() == ResultType.UNI) {
+            if (runsNow) {
+                MutinyResults.invalidateIfResolved(source, each);
+            }
             return MutinyResults.uni(source, each);
         }
         return runsFirst ? MutinyResults.multiThenChange(source, each) : MutinyResults.changeThenMulti(source, each);

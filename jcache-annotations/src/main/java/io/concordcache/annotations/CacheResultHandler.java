@@ -57,7 +57,11 @@ final class CacheResultHandler<A extends Annotation> {
 
     @Nullable
     Object result(CallContext<A> call, Invocation invocation) throws Exception {
-        return method.isAsynchronous() ? calls.call(call, invocation, this::handle) : handle(call, invocation);
+        if (method.isAsynchronous()) {
+            return calls.call(call, invocation, this::handle);
+        }
+        calls.awaitOffloadedChanges(call);
+        return handle(call, invocation);
     }
 
     /** Falls back to running the method only if the cache failed before the method ran. */

@@ -31,6 +31,13 @@ final class EventLoop {
     /** The tasks that have been sent to event loops, and have not begun. */
     private static final Map<Runnable, VertxContext> SENT = new ConcurrentHashMap<>();
 
+    private static final Executor WATCHDOG = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, POOL);
+
+    private final Thread thread = Thread.currentThread();
+
+    /** Whether the caller has returned control to the loop. */
+    private volatile boolean hasYielded;
+
     private final VertxContext context;
     private final Executor withContexts = OptionalLibraries.HAS_MUTINY ? MutinyContexts.capture() : Runnable::run;
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
@@ -68,6 +75,11 @@ final class EventLoop {
     /** Runs a step that returns a stage on the executor. The result completes on this event loop. */
     CompletionStage<@Nullable Object> offload(Executor executor, Invocation step) {
         CompletableFuture<@Nullable Object> result = new LoopFuture<>();
+        try {
+            context.runOnEventLoop(() -> hasYielded = true);
+        } catch (RejectedExecutionException e) {
+            hasYielded = true;
+        }
         executor.execute(() -> Stages.relay(step, this::resume, result));
         return result;
     }
@@ -84,9 +96,31 @@ final class EventLoop {
         SENT.put(task, context);
         try {
             context.runOnEventLoop(() -> runOnce(task));
+            watchForDeadlock(task);
         } catch (RejectedExecutionException e) {
             runOnce(task); // pending calls must still complete after a shutdown
         }
+    }
+
+    /** Runs the task elsewhere if the caller blocks the loop on a future that is no {@link LoopFuture}, such as that of {@code allOf}. */
+    private void watchForDeadlock(Runnable task) {
+        if (hasYielded || !SENT.containsKey(task)) {
+            return;
+        }
+        WATCHDOG.execute(() -> {
+            if (isJoining() && !hasYielded) {
+                runOnPool(() -> runOnce(task));
+            } else {
+                watchForDeadlock(task);
+            }
+        });
+    }
+
+    private boolean isJoining() {
+        Object blocker = LockSupport.getBlocker(thread);
+        return thread.getState() == Thread.State.WAITING
+                && blocker != null
+                && blocker.getClass().getEnclosingClass() == CompletableFuture.class;
     }
 
     private static void runOnce(Runnable task) {

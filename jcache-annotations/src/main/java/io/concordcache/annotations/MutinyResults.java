@@ -26,6 +26,14 @@ final class MutinyResults {
         return intercept(Uni.createFrom().<Object>deferred(() -> invokeUni(method)), interception);
     }
 
+    /** A method that returns a plain item has done its work, even if nobody subscribes. Its key is removed as after a cancellation. */
+    static void invalidateIfResolved(Invocation outcome, Interception change) {
+        if (invokeUni(outcome).getClass().getSimpleName().equals("UniCreateFromKnownItem")) {
+            var unused = Stages.of(
+                    () -> change.around(() -> CompletableFuture.failedFuture(new SingleFlight.AbandonedException())));
+        }
+    }
+
     static Object multiThenChange(Invocation method, Interception change) {
         return Multi.createFrom()
                 .<Object>deferred(() -> invokeMulti(method))

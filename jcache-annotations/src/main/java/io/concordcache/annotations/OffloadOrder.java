@@ -4,18 +4,38 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a step that leaves an event loop follow the earlier changes of its key, as it would on the loop itself. A null key stands for all
- * entries. Thread-safe; does not wait.
+ * entries. Thread-safe; only {@link #await} waits.
  */
 final class OffloadOrder {
+    /** Ends the wait of a change for itself, as when its cache resolver calls an annotated method. */
+    private static final long MAX_WAIT_SECONDS = 10;
+
     private record Slot(String cache, @Nullable Object key) {}
 
     private final Map<Slot, CompletableFuture<?>> lastChanges = new ConcurrentHashMap<>();
+
+    boolean isIdle() {
+        return lastChanges.isEmpty();
+    }
+
+    void await(String cache, @Nullable Object key) {
+        try {
+            var unused = earlierChanges(new Slot(cache, key)).get(MAX_WAIT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // the call proceeds, as it would beside a concurrent change
+        }
+    }
 
     Executor forLookup(String cache, @Nullable Object key, Executor threads) {
         Slot slot = new Slot(cache, key);

@@ -3,6 +3,7 @@ package io.concordcache.annotations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.annotations.key.LenientRecords;
 import java.io.File;
 import java.math.BigDecimal;
 import java.net.URI;
@@ -25,6 +26,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -225,5 +228,49 @@ class BeanKeysTest {
         assertThat(MethodKey.of(
                         new Timestamp(5), Timestamp.from(Instant.ofEpochSecond(1, 2)), URI.create("x://shop/a")))
                 .hasToString("Date(5),Date(1000,2),URI(\"x\",null,\"shop\",-1,\"/a\",null,null)");
+    }
+
+    private record Page(Integer number, LocalDate day) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Page that && Objects.equals(number, that.number) && Objects.equals(day, that.day);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(number, day);
+        }
+    }
+
+    @Test
+    void aStrictRecordWithNullsIsRemovedByKey() {
+        assertThat(LenientRecords.occurIn(new Page(null, null))).isFalse();
+    }
+
+    private static final class Selection {
+        static int comparisons;
+        final Set<String> codes =
+                IntStream.range(0, 1000).mapToObj(i -> "Code" + i).collect(Collectors.toSet());
+
+        @Override
+        public boolean equals(Object other) {
+            comparisons++;
+            return other instanceof Selection that && codes.equals(that.codes);
+        }
+
+        @Override
+        public int hashCode() {
+            return codes.hashCode();
+        }
+    }
+
+    @Test
+    void aLargeCollectionOfPlainValuesTakesFewComparisons() {
+        Selection other = new Selection();
+        other.codes.add("code1");
+        assertThat(MethodKey.of(new Selection()))
+                .isEqualTo(MethodKey.of(new Selection()))
+                .isNotEqualTo(MethodKey.of(other));
+        assertThat(Selection.comparisons).isLessThan(300);
     }
 }

@@ -404,6 +404,11 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             return null;
         }
         Configuration<?, ?> configuration = cache.getConfiguration(Configuration.class);
+        if (configuration.getKeyType() == Object.class
+                && configuration.getValueType() == Object.class
+                && settings.declaredCaches().contains(cacheName)) {
+            return (Cache<K, V>) cache; // an untyped lookup came first
+        }
         checkType(cacheName, "key", keyType, configuration.getKeyType());
         checkType(cacheName, "value", valueType, configuration.getValueType());
         return (Cache<K, V>) cache;

@@ -105,4 +105,12 @@ class ListedCachesTest {
         second.close();
         assertThat(listed.isClosed()).isTrue();
     }
+
+    @Test
+    void anUntypedLookupDoesNotFixTheTypesOfADeclaredCache() {
+        CacheManager manager = open("caches.carts.declared=true");
+        manager.getCache("carts").put("anna", 1);
+        assertThat(manager.getCache("carts", String.class, Integer.class).get("anna"))
+                .isEqualTo(1);
+    }
 }

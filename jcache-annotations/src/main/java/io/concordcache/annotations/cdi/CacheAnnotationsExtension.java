@@ -13,8 +13,10 @@ import jakarta.enterprise.inject.spi.ProcessAnnotatedType;
 import jakarta.enterprise.inject.spi.ProcessInjectionTarget;
 import jakarta.enterprise.inject.spi.ProcessManagedBean;
 import jakarta.enterprise.inject.spi.ProcessProducer;
+import jakarta.enterprise.inject.spi.ProcessSyntheticAnnotatedType;
 import jakarta.enterprise.inject.spi.WithAnnotations;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import javax.cache.annotation.CachePut;
 import javax.cache.annotation.CacheRemove;
@@ -25,6 +27,7 @@ import javax.cache.annotation.CacheResult;
 public class CacheAnnotationsExtension implements Extension {
     private static final System.Logger LOG = System.getLogger(CacheAnnotationsExtension.class.getName());
 
+    private final List<Class<?>> ownClasses = BeanClasses.all();
     private final Set<String> problems = new LinkedHashSet<>();
     private final IneffectiveAnnotations ineffective = new IneffectiveAnnotations();
 
@@ -36,8 +39,16 @@ public class CacheAnnotationsExtension implements Extension {
      * scanned.
      */
     void addTypes(@Observes BeforeBeanDiscovery event, BeanManager beans) {
-        for (Class<?> type : BeanClasses.all()) {
+        for (Class<?> type : ownClasses) {
             event.addAnnotatedType(beans.createAnnotatedType(type), type.getName());
+        }
+    }
+
+    /** OpenWebBeans SE scans this JAR nevertheless. */
+    void vetoScannedCopies(@Observes ProcessAnnotatedType<?> event) {
+        if (!(event instanceof ProcessSyntheticAnnotatedType)
+                && ownClasses.contains(event.getAnnotatedType().getJavaClass())) {
+            event.veto();
         }
     }
 

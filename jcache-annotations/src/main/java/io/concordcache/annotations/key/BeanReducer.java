@@ -28,6 +28,9 @@ public final class BeanReducer {
     /** Each element is tested in a copy of its container, so the cost is quadratic. */
     private static final int ELEMENTS = 256;
 
+    /** Of plain values that are compared exactly, only this many are tested singly. */
+    private static final int SAMPLED_ELEMENTS = 4;
+
     /** The place of a part in the bean. */
     private interface Slot {
         /** Returns a copy of the bean with this part in the place. */
@@ -172,9 +175,12 @@ public final class BeanReducer {
         if (part instanceof byte[]) {
             return new Reduced(part, part);
         }
-        require(values.size() <= ELEMENTS, "a collection or array in it has too many elements");
+        int tested = values.size() > 4 * SAMPLED_ELEMENTS && areComparedExactly(values, fits)
+                ? SAMPLED_ELEMENTS
+                : values.size();
+        require(tested <= ELEMENTS, "a collection or array in it has too many elements");
         List<@Nullable Object> states = new ArrayList<>(values);
-        for (int i = 0; i < values.size(); i++) {
+        for (int i = 0; i < tested; i++) {
             int index = i;
             Object value = values.get(i);
             if (value != null) {
@@ -193,6 +199,30 @@ public final class BeanReducer {
                     part instanceof Set ? new LinkedHashSet<>(states) : Elements.fill(new LinkedHashMap<>(), states));
         }
         return new Reduced(value, part instanceof List ? states : part instanceof Object[] ? states.toArray() : value);
+    }
+
+    /** Tries each normal form on every other element at once, so on a map's keys and on its values. */
+    private static boolean areComparedExactly(List<@Nullable Object> values, Predicate<List<@Nullable Object>> fits) {
+        List<List<Object>> forms = new ArrayList<>();
+        for (Object value : values) {
+            if (value == null || Variants.neighbors(value).isEmpty()) {
+                return false;
+            }
+            forms.add(Variants.normalForms(value));
+        }
+        for (int form = 0; form < Variants.MAX_FORMS; form++) {
+            for (int first = 0; first < 2; first++) {
+                List<@Nullable Object> converted = new ArrayList<>(values);
+                for (int i = first; i < values.size(); i += 2) {
+                    converted.set(
+                            i, forms.get(i).get(Math.min(form, forms.get(i).size() - 1)));
+                }
+                if (!converted.equals(values) && fits.test(converted)) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** Equal beans have equal hash codes, so a string that is hashed without conversion is in its normal form. */

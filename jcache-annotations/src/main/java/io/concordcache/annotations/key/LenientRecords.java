@@ -39,10 +39,11 @@ public final class LenientRecords {
         for (int i = 0; i < layout.fields.size(); i++) {
             List<@Nullable Object> values = layout.read(instance);
             Object value = values.get(i);
-            if (value == null && layout.fields.get(i).getType() != String.class) {
+            Object sample =
+                    value == null ? Variants.sampleOf(layout.fields.get(i).getType()) : value;
+            if (sample == null) {
                 return true; // there is no other value to try
             }
-            Object sample = value == null ? "" : value;
             List<@Nullable Object> others = new ArrayList<>();
             others.addAll(Variants.normalForms(sample));
             others.addAll(Variants.neighbors(sample));

@@ -3,6 +3,8 @@ package io.concordcache.annotations.key;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
@@ -11,8 +13,11 @@ import java.time.temporal.Temporal;
 import java.util.Date;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Derives values that a lenient {@code equals} may not distinguish from a given one. */
 final class Variants {
@@ -22,7 +27,33 @@ final class Variants {
     /** The number of digits of an unsigned int in base 31. */
     private static final int HASH_DIGITS = 7;
 
+    /** The largest size of a list of {@link #normalForms}. */
+    static final int MAX_FORMS = 6;
+
     private Variants() {}
+
+    /** Returns the value that a lenient {@code equals} most likely equates with null; null for an unknown type. */
+    static @Nullable Object sampleOf(Class<?> type) {
+        Stream<?> candidates = type.isEnum()
+                ? Stream.of(type.getEnumConstants())
+                : Stream.<Object>of(
+                        "",
+                        false,
+                        0,
+                        0L,
+                        0.0,
+                        0f,
+                        BigDecimal.ZERO,
+                        BigInteger.ZERO,
+                        new UUID(0, 0),
+                        Instant.EPOCH,
+                        LocalDate.EPOCH,
+                        LocalDate.EPOCH.atStartOfDay(),
+                        List.of(),
+                        Set.of(),
+                        Map.of());
+        return candidates.filter(type::isInstance).findFirst().orElse(null);
+    }
 
     /** Returns the usual normal forms in order of preference, and last the value itself. The order is part of the key format. */
     @SuppressWarnings("JavaUtilDate") // applications use Date fields

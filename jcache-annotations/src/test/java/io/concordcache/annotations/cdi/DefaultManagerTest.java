@@ -182,4 +182,13 @@ class DefaultManagerTest {
             }
         }
     }
+
+    @Test
+    void aContainerMayAlsoScanTheClassesOfTheExtension() {
+        try (SeContainer started =
+                Container.OPENWEBBEANS.start(Quotes.class, CacheMethodsBean.class, CacheInterceptor.class)) {
+            Quotes quotes = started.select(Quotes.class).get();
+            assertThat(quotes.quote("tea")).isEqualTo(quotes.quote("tea"));
+        }
+    }
 }

@@ -1,12 +1,14 @@
 package io.concordcache.annotations.cdi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
+import jakarta.enterprise.context.RequestScoped;
 import jakarta.enterprise.inject.se.SeContainer;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -15,7 +17,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.configuration.MutableConfiguration;
@@ -34,6 +38,7 @@ class EventLoopTest {
             .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false)));
     private final Context context = vertx.getOrCreateContext();
     private volatile CountDownLatch pause = new CountDownLatch(0);
+    private volatile boolean mayBlockLoop;
     private SeContainer container;
     private ReactiveMethods methods;
 
@@ -60,7 +65,7 @@ class EventLoopTest {
                                 ? proxy == arguments[0]
                                 : method.invoke(real, arguments);
                     }
-                    assertThat(Context.isOnEventLoopThread())
+                    assertThat(!mayBlockLoop && Context.isOnEventLoopThread())
                             .as("%s on the event loop", method)
                             .isFalse();
                     assertThat(pause.await(WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
@@ -146,5 +151,48 @@ class EventLoopTest {
         });
         pause.countDown();
         assertThat(read).succeedsWithin(WAIT).isEqualTo("value 50");
+    }
+
+    @Test
+    void theLoopMayJoinSeveralSuchMethods() throws Exception {
+        Supplier<CompletableFuture<String>> tea = () -> CompletableFuture.completedFuture("tea");
+        assertThat(onLoop(() -> CompletableFuture.allOf(methods.getStage(1, tea), methods.getStage(2, tea))
+                        .thenApply(done -> "both")
+                        .join()))
+                .isEqualTo("both");
+    }
+
+    @Test
+    void aBlockingCallFollowsTheLoopsEarlierChanges() throws Exception {
+        Supplier<CompletableFuture<String>> done = () -> CompletableFuture.completedFuture("");
+        methods.putStage(1, "opens the cache", done).join();
+        onLoop(() -> IntStream.rangeClosed(1, 50)
+                .mapToObj(i -> methods.putStage(1, "value " + i, done))
+                .toList());
+        assertThat(methods.getValue(1)).isEqualTo("value 50");
+    }
+
+    @Test
+    void aMethodRunsInTheRequestContextThatItActivates() throws Exception {
+        mayBlockLoop = true;
+        assertThat(onLoop(() -> methods.getInRequest(
+                        1,
+                        () -> container
+                                .getBeanManager()
+                                .getContext(RequestScoped.class)
+                                .isActive())))
+                .succeedsWithin(WAIT)
+                .isEqualTo(true);
+    }
+
+    @Test
+    void aChangeDoesNotRunIfItsCacheCannotBeOpened() throws Exception {
+        Managers.current().close();
+        AtomicInteger runs = new AtomicInteger();
+        Supplier<Uni<String>> removal =
+                () -> methods.remove(1, () -> Uni.createFrom().item("run " + runs.incrementAndGet()));
+        assertThatThrownBy(() -> removal.get().await().atMost(WAIT)).isInstanceOf(RuntimeException.class);
+        assertThat(onLoop(() -> removal.get().subscribeAsCompletionStage())).failsWithin(WAIT);
+        assertThat(runs).hasValue(0);
     }
 }

@@ -130,6 +130,13 @@ class MutinyTest {
         }
 
         @Test
+        void aMethodThatHasDoneItsWorkInvalidatesWithoutASubscriber() {
+            read("old");
+            var unused = methods.remove(key, () -> item("done"));
+            assertThat(read("new")).isEqualTo("new");
+        }
+
+        @Test
         void anEarlyRemovalPrecedesTheMethod() {
             Uni<String> one = methods.removeEarly(key, () -> item(read("new")));
             Multi<String> many =

@@ -5,6 +5,7 @@ import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.Vertx;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.control.ActivateRequestContext;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,17 @@ public class ReactiveMethods {
     @CacheResult
     public Uni<String> describe(Object key) {
         return Uni.createFrom().item(key.toString());
+    }
+
+    @CacheResult
+    public String getValue(Object key) {
+        return "miss";
+    }
+
+    @CacheResult
+    @ActivateRequestContext
+    public CompletableFuture<Object> getInRequest(@CacheKey Object key, Supplier<Object> body) {
+        return CompletableFuture.completedFuture(body.get());
     }
 
     @CacheResult(skipGet = true)
