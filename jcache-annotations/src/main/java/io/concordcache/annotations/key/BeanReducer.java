@@ -31,6 +31,8 @@ public final class BeanReducer {
     /** Of plain values that are compared exactly, only this many are tested singly. */
     private static final int SAMPLED_ELEMENTS = 4;
 
+    private static final int BYTES = 4096;
+
     /** The place of a part in the bean. */
     private interface Slot {
         /** Returns a copy of the bean with this part in the place. */
@@ -75,6 +77,7 @@ public final class BeanReducer {
         if (BeanLayout.of(part.getClass()) != null) {
             return reduceBean(part, slot, depth);
         }
+        require(!(part instanceof byte[] bytes && bytes.length > BYTES), "a byte array in it is too long");
         Elements elements = Elements.of(part);
         if (elements != null) {
             return reduceContainer(part, elements, slot, depth);
