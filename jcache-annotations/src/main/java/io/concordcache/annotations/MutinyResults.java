@@ -27,6 +27,7 @@ final class MutinyResults {
     }
 
     /** A method that returns a plain item has done its work, even if nobody subscribes. Its key is removed as after a cancellation. */
+    @SuppressWarnings("FutureReturnValueIgnored") // a subscriber gets the outcome of its own change
     static void invalidateIfResolved(Invocation outcome, Interception change) {
         if (invokeUni(outcome).getClass().getSimpleName().equals("UniCreateFromKnownItem")) {
             var unused = Stages.of(
