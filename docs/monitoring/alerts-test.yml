@@ -114,3 +114,16 @@ tests:
         exp_samples:
           - {labels: '{alertname="ConcordRebalanceBlocked", cluster="c"}', value: 1}
       - {expr: ALERTS, eval_time: 35m}
+
+  - name: one application bypasses the cache, first briefly
+    interval: 1m
+    input_series:
+      - {series: 'concord_sql_changes_bypassing{job="shop", instance="a", member="client"}', values: '0x4 1x1 0x4 1x9 0x9'}
+      - {series: 'concord_sql_changes_bypassing{job="shop", instance="b", member="client"}', values: '0x31'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 6m}
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="ConcordSqlChangesBypass", instance="a"}', value: 1}
+      - {expr: ALERTS, eval_time: 25m}

@@ -90,3 +90,11 @@ groups:
         annotations:
           summary: The shards of {{ $labels.cluster }} cannot be balanced
           description: A shard is unreachable, is full, denies access or has lost data, or the clocks differ. "concord shards list" gives the reason.
+      # Applications export this metric; servers do not.
+      - alert: ConcordSqlChangesBypass
+        expr: concord_sql_changes_bypassing == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Reads at {{ $labels.instance }} bypass the second-level cache
+          description: Polling for SQL changes is behind, or a trigger is missing, disabled or outdated. The application's log and health check give the reason.

@@ -11,6 +11,7 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.ShardMetrics;
+import io.concordcache.raft.store.SqlChangeStatus;
 import io.concordcache.raft.store.StoreMetrics;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -69,25 +70,26 @@ final class ClusterRoutes {
 
     private AdminResponse ready() {
         Health health = health();
-        return AdminResponse.json(
-                health.healthy() ? 200 : 503,
-                Json.object(
-                        "healthy",
-                        health.healthy(),
-                        "role",
-                        health.role() == null ? null : lower(health.role()),
-                        "leader",
-                        health.leader(),
-                        "lag",
-                        health.lag(),
-                        "quorum",
-                        health.quorum(),
-                        "leaderUptimeMillis",
-                        health.leaderUptime() == null
-                                ? null
-                                : health.leaderUptime().toMillis(),
-                        "lastError",
-                        health.lastError()));
+        Map<String, @Nullable Object> body = Json.object(
+                "healthy",
+                health.healthy(),
+                "role",
+                health.role() == null ? null : lower(health.role()),
+                "leader",
+                health.leader(),
+                "lag",
+                health.lag(),
+                "quorum",
+                health.quorum(),
+                "leaderUptimeMillis",
+                health.leaderUptime() == null ? null : health.leaderUptime().toMillis(),
+                "lastError",
+                health.lastError());
+        SqlChangeStatus changes = store.sqlChanges().status();
+        if (changes != null) {
+            body.put("sqlChanges", changes.details());
+        }
+        return AdminResponse.json(health.healthy() ? 200 : 503, body);
     }
 
     private static AdminResponse me(HttpRequest request) {

@@ -13,6 +13,7 @@ import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.SqlChangeStatus;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -589,7 +590,10 @@ class AdminIT {
             }
             assertThat(client.metrics().member()).isNull();
             assertThat(client.metrics().commit().queued()).isZero();
-            assertThat(Health.of(client).healthy()).isTrue();
+            var unused = client.sqlChanges().add(() -> new SqlChangeStatus(1500, 7, 0, "behind"));
+            Health health = Health.of(client);
+            assertThat(health.healthy()).isTrue();
+            assertThat(health.lastError()).contains("SQL changes: behind");
         }
         assertThat(get("a").status()).isEqualTo(200); // inspection does not count as use
         JsonObject after = json(port.get("/v1/caches/orders"));

@@ -10,6 +10,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.store.SqlChangeStatus;
 import io.concordcache.raft.store.StoreObserver;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,8 @@ class MonitoringIT {
     private static final Pattern METRIC = Pattern.compile("\\b(?:concord|jvm|process)_[a-z_]+\\b");
 
     private static Set<String> scraped;
+    private static AdminPortFixture.Response ready;
+    private static AdminPortFixture.Response live;
 
     @BeforeAll
     static void scrape() throws Exception {
@@ -52,6 +55,10 @@ class MonitoringIT {
             for (StoreObserver.Use use : StoreObserver.Use.values()) {
                 port.store().used("orders", use, 1_000_000);
             }
+            var unused = port.store().sqlChanges().add(() -> new SqlChangeStatus(1500, 7, 1, "no trigger"));
+            ready = await().until(
+                            () -> port.get("/health/ready"), got -> got.body().contains("SQL changes: no trigger"));
+            live = port.get("/health/live");
             System.gc(); // so that there is a GC pause to report
             // The JVM reports it on another thread.
             await().until(() -> port.get("/metrics").body().contains("jvm_gc_pause_seconds_sum"));
@@ -73,6 +80,13 @@ class MonitoringIT {
         Set<String> names =
                 METRIC.matcher(text).results().map(found -> found.group()).collect(Collectors.toSet());
         return new TreeSet<>(names);
+    }
+
+    @Test
+    void aProblemWithSqlChangesFailsNoProbe() {
+        assertThat(live.status()).isEqualTo(200);
+        assertThat(ready.status()).isEqualTo(200);
+        assertThat(ready.body()).contains("\"sqlChanges\":{\"backlog\":7,\"lagMillis\":1500,\"unwatchedTables\":1}");
     }
 
     @Test

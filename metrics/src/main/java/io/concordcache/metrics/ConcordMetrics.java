@@ -5,6 +5,7 @@ import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.EngineMetric;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.ShardMetrics;
+import io.concordcache.raft.store.SqlChangeSources;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreMetrics.CacheMetrics;
 import io.concordcache.raft.store.StoreMetrics.MemberMetrics;
@@ -166,6 +167,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         private final Map<String, List<Meter>> partitionMeters = new HashMap<>();
         private final Map<ShardMetrics.Kind, List<Meter>> shardMeters = new EnumMap<>(ShardMetrics.Kind.class);
         private final Map<EngineKey, List<Meter>> engineMeters = new HashMap<>();
+        private final Map<SqlChangeSources, List<Meter>> sqlChangeMeters = new HashMap<>();
         private final Map<String, Map<StoreObserver.Use, Timer>> calls = new ConcurrentHashMap<>();
         private final CacheStore.Subscription observing;
 
@@ -444,6 +446,11 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                     shardMeters,
                     Set.of(sharding.kind()),
                     kind -> kind == ShardMetrics.Kind.HOME ? bindHomeShard() : List.of());
+            SqlChangeSources changes = store.sqlChanges();
+            syncMeters(
+                    sqlChangeMeters,
+                    changes.status() == null ? Set.of() : Set.of(changes),
+                    sources -> new SqlChangeMeters(sources, tags).register(registry));
         }
 
         private List<Meter> bindHomeShard() {
@@ -610,6 +617,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             cacheMeters.values().forEach(meters -> meters.forEach(registry::remove));
             partitionMeters.values().forEach(meters -> meters.forEach(registry::remove));
             shardMeters.values().forEach(meters -> meters.forEach(registry::remove));
+            sqlChangeMeters.values().forEach(meters -> meters.forEach(registry::remove));
             engineMeters.values().forEach(meters -> meters.forEach(registry::remove));
             calls.values().forEach(timers -> timers.values().forEach(registry::remove));
         }

@@ -17,6 +17,7 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.Health;
+import io.concordcache.raft.store.SqlChangeStatus;
 import io.concordcache.raft.store.StoreObserver;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Timer;
@@ -292,6 +293,26 @@ class ConcordMetricsTest {
         assertThat(registry.getMeters()).isNotEmpty();
         metrics.close();
         assertThat(registry.getMeters()).isEmpty();
+    }
+
+    @Test
+    void combinesTheSqlChangesOfOpenSessionFactories() {
+        metrics.bindTo(registry);
+        CacheStore.Subscription current = store.sqlChanges().add(() -> new SqlChangeStatus(100, 2, 0, null));
+        CacheStore.Subscription behind = store.sqlChanges().add(() -> new SqlChangeStatus(1500, 7, 3, "behind"));
+        metrics.refresh();
+        assertThat(gauge("concord.sql.changes.lag")).isEqualTo(1.5);
+        assertThat(gauge("concord.sql.changes.backlog")).isEqualTo(9);
+        assertThat(gauge("concord.sql.changes.unwatched.tables")).isEqualTo(3);
+        assertThat(gauge("concord.sql.changes.bypassing")).isEqualTo(1);
+
+        behind.close();
+        assertThat(gauge("concord.sql.changes.bypassing")).isZero();
+        assertThat(Health.of(store).lastError()).isNull();
+
+        current.close();
+        metrics.refresh();
+        assertThat(registry.find("concord.sql.changes.lag").gauge()).isNull();
     }
 
     @Test

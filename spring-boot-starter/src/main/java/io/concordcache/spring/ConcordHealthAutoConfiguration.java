@@ -4,6 +4,7 @@ import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.ShardHealth;
+import io.concordcache.raft.store.SqlChangeStatus;
 import io.concordcache.raft.store.StoreException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -42,6 +43,8 @@ public class ConcordHealthAutoConfiguration {
         details.put("shards", wouldTimeOut ? null : shards(store));
         details.put("lag", is.lag());
         details.put("leader", is.leader());
+        SqlChangeStatus changes = store.sqlChanges().status();
+        details.put("sqlChanges", changes == null ? null : changes.details());
         details.put("lastError", is.lastError());
         details.values().removeIf(Objects::isNull);
         return details;

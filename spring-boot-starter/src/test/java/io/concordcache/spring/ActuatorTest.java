@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.metrics.ConcordMetrics;
+import io.concordcache.raft.store.SqlChangeStatus;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.persistence.EntityManagerFactory;
@@ -35,7 +36,16 @@ class ActuatorTest {
     void healthReportsTheStore() {
         application.run(context -> {
             Object indicator = context.getBean("concordHealthIndicator");
-            assertThat(health(indicator)).contains("UP", "lag=0");
+            assertThat(health(indicator)).contains("UP", "lag=0").doesNotContain("sqlChanges");
+            var unused = context.getBean(ConcordCacheManager.class)
+                    .store()
+                    .sqlChanges()
+                    .add(() -> new SqlChangeStatus(1500, 7, 1, "no trigger"));
+            assertThat(health(indicator))
+                    .contains(
+                            "UP",
+                            "sqlChanges={backlog=7, lagMillis=1500, unwatchedTables=1}",
+                            "lastError=SQL changes: no trigger");
             context.getBean(ConcordCacheManager.class).close();
             assertThat(health(indicator)).contains("DOWN");
         });

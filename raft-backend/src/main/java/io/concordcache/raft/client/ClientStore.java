@@ -44,6 +44,7 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.ShardMetrics;
+import io.concordcache.raft.store.SqlChangeSources;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreMetrics;
@@ -121,6 +122,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     private final Traces traces;
     private final boolean ownsMemory;
     private final CacheUses uses = new CacheUses();
+    private final SqlChangeSources sqlChanges = new SqlChangeSources();
     private final RegionReporter regionReporter = new RegionReporter();
     private final ClientCounters counters = new ClientCounters();
 
@@ -736,6 +738,11 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     @Override
     public Subscription observe(StoreObserver observer) {
         return observers.add(observer);
+    }
+
+    @Override
+    public SqlChangeSources sqlChanges() {
+        return sqlChanges;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.concordcache.raft.management;
 
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.SqlChangeStatus;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreMetrics.MemberMetrics;
 import io.concordcache.raft.store.StoreMetrics.Stored;
@@ -85,6 +86,11 @@ public final class StoreBean implements StoreMXBean {
     private long number(ToLongFunction<MemberMetrics> of) {
         MemberMetrics member = member();
         return member == null ? 0 : of.applyAsLong(member);
+    }
+
+    private long sqlChanges(ToLongFunction<SqlChangeStatus> of) {
+        SqlChangeStatus status = store.sqlChanges().status();
+        return status == null ? 0 : of.applyAsLong(status);
     }
 
     private Map<String, Long> byCache(ToLongFunction<Stored> of) {
@@ -242,6 +248,21 @@ public final class StoreBean implements StoreMXBean {
     @Override
     public long getMemoryRefusedWrites() {
         return store.memory().use().refusedWrites();
+    }
+
+    @Override
+    public long getSqlChangesLagMillis() {
+        return sqlChanges(SqlChangeStatus::lagMillis);
+    }
+
+    @Override
+    public long getSqlChangesBacklog() {
+        return sqlChanges(SqlChangeStatus::backlog);
+    }
+
+    @Override
+    public long getSqlChangesUnwatchedTables() {
+        return sqlChanges(SqlChangeStatus::unwatchedTables);
     }
 
     @Override

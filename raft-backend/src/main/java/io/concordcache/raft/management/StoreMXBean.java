@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The local metrics of a store; reading them sends no messages. {@link io.concordcache.raft.store.StoreMetrics} defines
- * the terms. A client reports only commands, caches and memory; its member metrics are 0.
+ * the terms. A client reports only commands, caches, memory and SQL changes; its member metrics are 0.
  */
 public interface StoreMXBean {
     String getCluster();
@@ -87,6 +87,21 @@ public interface StoreMXBean {
 
     /** Returns the number of writes that this member rejected as leader to stay within the budget. */
     default long getMemoryRefusedWrites() {
+        return 0;
+    }
+
+    /** Returns the age of the last complete poll for SQL changes; 0 if no session factory polls. */
+    default long getSqlChangesLagMillis() {
+        return 0;
+    }
+
+    /** Returns the number of change records that the last poll found pending. */
+    default long getSqlChangesBacklog() {
+        return 0;
+    }
+
+    /** Returns the number of tables with a missing, disabled or outdated trigger. */
+    default long getSqlChangesUnwatchedTables() {
         return 0;
     }
 

@@ -33,6 +33,7 @@ import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.ShardChange;
+import io.concordcache.raft.store.SqlChangeSources;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreObserver;
@@ -59,6 +60,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberStore implements CacheStore {
     private final MemberSettings settings;
     private final StoreRegistrations registrations;
+    private final SqlChangeSources sqlChanges = new SqlChangeSources();
     private final MemberSupervisor supervisor;
     private final CompletableFuture<MemberSupervisor> constructed = new CompletableFuture<>();
 
@@ -384,6 +386,11 @@ public final class MemberStore implements CacheStore {
     @Override
     public Subscription observe(StoreObserver observer) {
         return registrations.observers().add(observer);
+    }
+
+    @Override
+    public SqlChangeSources sqlChanges() {
+        return sqlChanges;
     }
 
     @Override

@@ -315,6 +315,14 @@ public interface CacheStore extends AutoCloseable {
         return () -> {};
     }
 
+    /**
+     * Returns the registry through which session factories publish their lag behind the database. For Concord's
+     * adapters. A store without metrics returns a new, empty one.
+     */
+    default SqlChangeSources sqlChanges() {
+        return new SqlChangeSources();
+    }
+
     /** Reports the latency of a cache operation, in nanoseconds, to the {@linkplain #observe observers}. */
     default void used(String cache, StoreObserver.Use use, long nanos) {}
 

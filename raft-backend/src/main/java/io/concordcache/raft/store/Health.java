@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param quorum whether a majority of the voters responds and follows the leader
  * @param leaderUptime how long this member has known the current leader; null if unknown
  * @param lastError why the store is not healthy. For a healthy store it names a member or shard that is unreachable or impaired,
- *     or says that the store is full, and is null otherwise
+ *     says that the store is full or why Hibernate's reads bypass the cache, and is null otherwise
  */
 public record Health(
         boolean healthy,
@@ -74,7 +74,17 @@ public record Health(
                     health.leaderUptime,
                     problems);
         }
-        return health.withFailure(store.fatalError());
+        return health.withFailure(store.fatalError())
+                .withWarning(store.sqlChanges().status());
+    }
+
+    /** Leaves {@link #healthy} unchanged, because the application still reads correct data from the database. */
+    private Health withWarning(@Nullable SqlChangeStatus changes) {
+        if (changes == null || changes.problem() == null) {
+            return this;
+        }
+        String all = (lastError == null ? "" : lastError + "; ") + "SQL changes: " + changes.problem();
+        return new Health(healthy, role, leader, lag, quorum, leaderUptime, all);
     }
 
     private @Nullable String lastErrorWith(List<ShardHealth> shards) {

@@ -11,6 +11,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.SqlChangeStatus;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.util.Arrays;
@@ -63,6 +64,10 @@ class StoreBeanTest {
             assertThat(bean.getAppliedIndex()).isPositive();
             assertThat(bean.getEntriesOfCaches()).isEqualTo(Map.of("orders", 1L));
             assertThat(bean.getBytesOfCaches()).isEqualTo(Map.of("orders", 3L));
+            var unused = store.sqlChanges().add(() -> new SqlChangeStatus(1500, 7, 1, null));
+            assertThat(bean.getSqlChangesLagMillis()).isEqualTo(1500);
+            assertThat(bean.getSqlChangesBacklog()).isEqualTo(7);
+            assertThat(bean.getSqlChangesUnwatchedTables()).isEqualTo(1);
         }
         assertThat(shown("beans")).isEmpty();
     }

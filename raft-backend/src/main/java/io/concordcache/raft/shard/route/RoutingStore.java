@@ -27,6 +27,7 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.ShardHealth;
 import io.concordcache.raft.store.ShardMetrics;
+import io.concordcache.raft.store.SqlChangeSources;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreObserver;
@@ -532,6 +533,11 @@ public final class RoutingStore implements CacheStore, ShardHealth.Source {
     @Override
     public Subscription observe(StoreObserver observer) {
         return home.observe(observer);
+    }
+
+    @Override
+    public SqlChangeSources sqlChanges() {
+        return home.sqlChanges();
     }
 
     @Override
