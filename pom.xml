@@ -107,6 +107,7 @@
       io.concordcache.hibernate.ConcordStrategies
       io.concordcache.hibernate.OutboxMapping
       io.concordcache.hibernate.RegionFactorySelector
+      io.concordcache.hibernate.SqlChanges
       io.concordcache.jcache.CacheHandle
       io.concordcache.jcache.CacheOutcomeUnknownException
       io.concordcache.jcache.CacheRejectedException

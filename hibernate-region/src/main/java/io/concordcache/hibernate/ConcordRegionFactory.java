@@ -45,7 +45,7 @@ import org.slf4j.Logger;
  * {@code hibernate.cache.concord.}; see {@code docs/hibernate.md}.
  *
  * <p>On every node, a read from the cache returns the state that was committed in the database at some moment during
- * that read, provided that all writes to the database go through Hibernate.
+ * that read, provided that all writes to the database go through Hibernate. For other writes, see {@code SqlChanges}.
  */
 public final class ConcordRegionFactory implements RegionFactory, ServiceRegistryAwareService, StoreHolder {
     static final String REFERENCE_ENTRIES = "hibernate.cache.use_reference_entries";
@@ -78,10 +78,14 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
     /** Called by Hibernate before {@link #start}. Makes the registry's services report their writes to the cache. */
     @Override
     public void injectServices(ServiceRegistryImplementor registry) {
-        ServiceDecorators.install(registry, this::invalidatorOf, () -> {
-            wasSchemaReset = true;
-            caches.values().forEach(SessionFactoryCache::clearAfterSchemaReset);
-        });
+        ServiceDecorators.install(
+                registry,
+                this::invalidatorOf,
+                () -> {
+                    wasSchemaReset = true;
+                    caches.values().forEach(SessionFactoryCache::clearAfterSchemaReset);
+                },
+                () -> caches.values().forEach(SessionFactoryCache::afterSchemaGeneration));
     }
 
     private @Nullable StatementListener invalidatorOf(SessionFactoryImplementor factory) {

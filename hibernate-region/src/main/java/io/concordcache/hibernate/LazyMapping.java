@@ -1,8 +1,11 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.change.WatchedTableSelector;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.WatchedTable;
+import java.util.List;
 import java.util.Objects;
 import org.hibernate.boot.Metadata;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -10,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Analyzes the mapping on first use, because it is incomplete while integrators run, and then releases Hibernate's boot model. Thread-safe. */
 final class LazyMapping {
-    record Result(CacheMapping mapping, DatabaseProbe database) {}
+    record Result(CacheMapping mapping, DatabaseProbe database, List<WatchedTable> watchedTables) {}
 
     private final SessionFactoryImplementor factory;
     private final RegionSettings settings;
@@ -31,7 +34,10 @@ final class LazyMapping {
     private synchronized Result analyze() {
         if (metadata != null) {
             CacheMapping mapping = new CacheMapping(metadata, factory);
-            result = new Result(mapping, new DatabaseProbe(factory, mapping, settings.database()));
+            result = new Result(
+                    mapping,
+                    new DatabaseProbe(factory, mapping, settings.database()),
+                    WatchedTableSelector.select(metadata, factory, mapping, settings, OutboxRow.class.getName()));
             metadata = null;
         }
         return Objects.requireNonNull(result);

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.change.ChangePoller;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.config.LockFailurePolicy;
@@ -8,6 +9,7 @@ import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.read.MultiLoadDecorator;
 import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.statement.FlushPlanDecorators;
@@ -42,11 +44,14 @@ final class SessionFactoryCache implements RegionContext {
     private final CompletableFuture<StoreConnection> connection = new CompletableFuture<>();
     private final ValueCodec values;
     private final KeyCodec keys;
+    private final FreshnessGate freshness;
     private final SharedTransaction.JtaRegistry<TransactionSync> jtaTransactions =
             new SharedTransaction.JtaRegistry<>();
     private final StatementListener invalidator = new StatementInvalidator(this);
     private volatile @Nullable SessionFactoryImplementor sessionFactory;
     private volatile @Nullable LazyMapping mapping;
+    private volatile @Nullable ChangePoller changePoller;
+    private volatile boolean wasSchemaGenerated;
     private volatile boolean isStopped;
 
     /** Also guards the two fields below. */
@@ -65,6 +70,7 @@ final class SessionFactoryCache implements RegionContext {
                 new ResultColumnsConverter(),
                 () -> store()::classFilter,
                 this::sessionFactory);
+        freshness = new FreshnessGate(settings.sqlChanges());
         keys = new KeyCodec(values::keyMarshaller);
     }
 
@@ -123,6 +129,35 @@ final class SessionFactoryCache implements RegionContext {
         if (settings().onUnavailable() == LockFailurePolicy.OUTBOX && store.outbox() == null) {
             store.setOutbox(JdbcOutbox.start(sessionFactory(), OutboxRow.class, store, settings()));
         }
+        if (settings.sqlChanges().isEnabled() && changePoller == null) {
+            ChangePoller poller =
+                    new ChangePoller(this, requireIntegration().get().watchedTables());
+            changePoller = poller;
+            if (wasSchemaGenerated) {
+                poller.install();
+            }
+            poller.start();
+        }
+    }
+
+    /** Adds the triggers for changes by plain SQL to a schema that Hibernate has created or updated. */
+    void afterSchemaGeneration() {
+        wasSchemaGenerated = true;
+        ChangePoller poller = changePoller;
+        if (poller != null) {
+            poller.install();
+        }
+    }
+
+    /** Returns null unless changes by plain SQL are watched. */
+    @Nullable
+    ChangePoller changePoller() {
+        return changePoller;
+    }
+
+    @Override
+    public FreshnessGate freshness() {
+        return freshness;
     }
 
     /** Query regions that this node has not opened need no clear: their results are older than the new query spaces. */
@@ -221,6 +256,10 @@ final class SessionFactoryCache implements RegionContext {
 
     /** Waits for a pending open, so that the directory and the port are free on return. */
     void stop() {
+        ChangePoller poller = changePoller;
+        if (poller != null) {
+            poller.close();
+        }
         synchronized (regions) {
             regions.clear();
             isReady = false;

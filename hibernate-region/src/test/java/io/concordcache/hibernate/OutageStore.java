@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** A store whose outages a test controls, and whose individual commands it can intercept. */
-final class OutageStore extends ForwardingStore {
+public final class OutageStore extends ForwardingStore {
     private final AtomicLong asked = new AtomicLong();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final AtomicLong submitted = new AtomicLong();
@@ -19,16 +19,16 @@ final class OutageStore extends ForwardingStore {
     private volatile Consumer<Command> before = command -> {};
     private volatile Consumer<Command> after = command -> {};
 
-    OutageStore(CacheStore store) {
+    public OutageStore(CacheStore store) {
         super(store);
     }
 
-    void startOutage() {
+    public void startOutage() {
         cut = true;
         listeners.forEach(Runnable::run);
     }
 
-    void endOutage() {
+    public void endOutage() {
         endOutageSilently();
         listeners.forEach(Runnable::run);
     }
@@ -39,7 +39,7 @@ final class OutageStore extends ForwardingStore {
     }
 
     /** Sets a hook that runs before each synchronous command; it may throw or block. */
-    void beforeExecute(Consumer<Command> action) {
+    public void beforeExecute(Consumer<Command> action) {
         before = action;
     }
 

@@ -22,7 +22,6 @@ import org.hibernate.cache.spi.DomainDataRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.CachedDomainDataAccess;
 import org.hibernate.cache.spi.access.SoftLock;
-import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.entity.EntityPersister;
@@ -76,6 +75,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     public boolean isReadable(SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity) {
         return storesValues()
                 && region.isUsable()
+                && context().freshness().allows(role, session.getTenantIdentifierValue() != null)
                 && !isBypassedBy(session, entity)
                 && !TransactionSync.of(session).isPending(region, key);
     }
@@ -128,6 +128,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     public final boolean contains(Object key) {
         return storesValues()
                 && region.isUsable()
+                && context().freshness().allows(role, false)
                 && region.value(bytes(key), tag.get(), region.prepareRead(bytes(key))) != null;
     }
 
@@ -214,10 +215,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     private boolean hasTenants() {
-        SessionFactoryImplementor factory = context().sessionFactory();
-        return factory.getSessionFactoryOptions().isMultiTenancyEnabled()
-                || factory.getCurrentTenantIdentifierResolver() != null
-                || factory.getDefinedFilterNames().contains(CacheMapping.TENANT_FILTER);
+        return CacheMapping.hasTenants(context().sessionFactory());
     }
 
     public final void lockAll(SharedSessionContractImplementor session) {

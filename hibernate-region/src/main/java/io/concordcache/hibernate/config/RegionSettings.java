@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  *     the same time again. If too short, a transaction that takes longer from flush to commit is rolled back. If too
  *     long, a crashed transaction's rows stay uncached for that long. 1 s to 1 h, default 60 s
  * @param outboxPoll how often a node polls the outbox under {@link LockFailurePolicy#OUTBOX}. 50 ms to 1 m, default 1 s
+ * @param sqlChanges the invalidation of changes by plain SQL; off by default
  * @param namespace separates application versions that run side by side: values from another namespace are misses, but
  *     its writes still invalidate. Empty by default
  * @param database names the database in place of the identity that it reports; values from another database are misses. Empty by default
@@ -63,6 +64,7 @@ public record RegionSettings(
         LockFailurePolicy onUnavailable,
         Duration lockTimeout,
         Duration outboxPoll,
+        SqlChangeSettings sqlChanges,
         String namespace,
         String database,
         List<String> queryExcludedTables,
@@ -107,6 +109,10 @@ public record RegionSettings(
     private static final String ON_UNAVAILABLE = "on-unavailable";
     private static final String LOCK_TIMEOUT = "lock-timeout";
     private static final String OUTBOX_POLL = "outbox-poll";
+    private static final String SQL_CHANGES = "sql-changes";
+    public static final String SQL_CHANGES_NAME = PREFIX + SQL_CHANGES;
+    private static final String SQL_CHANGES_TABLES = "sql-changes-tables";
+    private static final String MAX_STALENESS = "max-staleness";
     private static final String NAMESPACE = "namespace";
     private static final String DATABASE = "database";
     private static final String QUERY_EXCLUDED_TABLES = "query-excluded-tables";
@@ -124,6 +130,9 @@ public record RegionSettings(
             ON_UNAVAILABLE,
             LOCK_TIMEOUT,
             OUTBOX_POLL,
+            SQL_CHANGES,
+            SQL_CHANGES_TABLES,
+            MAX_STALENESS,
             NAMESPACE,
             DATABASE,
             QUERY_EXCLUDED_TABLES,
@@ -172,6 +181,7 @@ public record RegionSettings(
                 parseEnum(ours, ON_UNAVAILABLE, LockFailurePolicy.FAIL),
                 parse(ours, LOCK_TIMEOUT, Duration.ofSeconds(60), between(SHORTEST_LOCK, LONGEST_LOCK), "1s to 1h"),
                 parse(ours, OUTBOX_POLL, Duration.ofSeconds(1), between(SHORTEST_POLL, LONGEST_POLL), "50ms to 1m"),
+                parseSqlChanges(ours),
                 parse(ours, NAMESPACE, "", Function.identity(), "a word"),
                 parse(ours, DATABASE, "", String::strip, "a name"),
                 parse(
@@ -206,6 +216,24 @@ public record RegionSettings(
                         + "', which is not a mapped table; the tables are " + mapped);
             }
         }
+    }
+
+    private static SqlChangeSettings parseSqlChanges(Map<String, Object> ours) {
+        List<String> entities = parse(ours, SQL_CHANGES, List.of(), RegionSettings::list, "all, none or entity names");
+        SqlChangeSettings settings = new SqlChangeSettings(
+                entities.equals(List.of("none")) ? List.of() : entities,
+                parse(ours, SQL_CHANGES_TABLES, List.of(), RegionSettings::list, "table names, separated by commas"),
+                parse(
+                        ours,
+                        MAX_STALENESS,
+                        Duration.ofSeconds(1),
+                        between(Duration.ofMillis(100), Duration.ofMinutes(1)),
+                        "100ms to 1m"));
+        if (ours.get(MAX_STALENESS) != null && ours.get(SQL_CHANGES) == null && !settings.isEnabled()) {
+            throw new CacheException(PREFIX + MAX_STALENESS + " applies only to changes by plain SQL; set "
+                    + SQL_CHANGES_NAME + " too, or remove it");
+        }
+        return settings;
     }
 
     private void check(String key) {

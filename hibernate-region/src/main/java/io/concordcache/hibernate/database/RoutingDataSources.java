@@ -9,12 +9,12 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.service.ServiceRegistry;
 
 /** Detects Spring's routing data source, which selects a database without Hibernate's knowledge. */
-final class RoutingDataSources {
+public final class RoutingDataSources {
     private static final String ROUTING = "org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource";
 
     private RoutingDataSources() {}
 
-    static boolean isUsedBy(SessionFactoryImplementor factory) {
+    public static boolean isUsedBy(SessionFactoryImplementor factory) {
         ServiceRegistry services = factory.getServiceRegistry();
         ConnectionProvider provider = factory.getSessionFactoryOptions().isMultiTenancyEnabled()
                 ? null

@@ -124,7 +124,7 @@ public final class CacheMapping {
     }
 
     /** In Hibernate 6.6 only the persister's metamodel has them. */
-    private static Stream<Object> generators(EntityPersister entity) {
+    static Stream<Object> generators(EntityPersister entity) {
         Object found = GENERATORS.get(entity);
         return Stream.of(found instanceof Object[] generators ? generators : (Object[]) GENERATORS.get(found));
     }
@@ -143,6 +143,13 @@ public final class CacheMapping {
                 entity.useDynamicUpdate(),
                 WrittenStateCheck.of(metadata, entity, MutationType.INSERT),
                 WrittenStateCheck.of(metadata, entity, MutationType.UPDATE));
+    }
+
+    /** Returns whether the session factory is configured for tenants. */
+    public static boolean hasTenants(SessionFactoryImplementor factory) {
+        return factory.getSessionFactoryOptions().isMultiTenancyEnabled()
+                || factory.getCurrentTenantIdentifierResolver() != null
+                || factory.getDefinedFilterNames().contains(TENANT_FILTER);
     }
 
     /** Returns the access strategy of a role, or null if the role is not cached. */

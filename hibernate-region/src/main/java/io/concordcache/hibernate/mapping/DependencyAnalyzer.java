@@ -63,6 +63,7 @@ final class DependencyAnalyzer {
             Set<String> parts = Bindings.columns(entity.getProperties().stream()
                     .filter(Property::isNaturalIdentifier)
                     .map(Property::getValue));
+            parts.addAll(SqlNames.words(Bindings.restrictions(entity))); // a hidden row frees its natural id
             Bindings.tables(entity).forEach(table -> add(naturalId, Use.PRIMARY_ROW, table, parts));
             addSubqueries(naturalId, Bindings.subselects(entity), entity.getSynchronizedTables());
         }

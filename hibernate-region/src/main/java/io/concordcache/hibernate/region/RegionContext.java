@@ -30,4 +30,6 @@ public interface RegionContext {
     CacheMapping mapping();
 
     DatabaseProbe database();
+
+    FreshnessGate freshness();
 }

@@ -41,6 +41,7 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         if (isExcluded(key)
                 || context().mapping().limitations().isBypassedSpace(key)
                 || !isUsable()
+                || !context().freshness().allowsSpace(String.valueOf(key))
                 || transaction.isSpacePending(this, space)) {
             return Long.MAX_VALUE;
         }

@@ -26,6 +26,7 @@ import org.hibernate.sql.model.MutationOperationGroup;
 import org.hibernate.tool.schema.TargetType;
 import org.hibernate.tool.schema.spi.SchemaCreator;
 import org.hibernate.tool.schema.spi.SchemaManagementTool;
+import org.hibernate.tool.schema.spi.SchemaMigrator;
 import org.hibernate.tool.schema.spi.SchemaTruncator;
 import org.hibernate.tool.schema.spi.TargetDescriptor;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +60,15 @@ public final class ServiceDecorators {
 
     private final Function<SessionFactoryImplementor, @Nullable StatementListener> listeners;
     private final Runnable afterSchemaReset;
+    private final Runnable afterSchemaGeneration;
 
     private ServiceDecorators(
-            Function<SessionFactoryImplementor, @Nullable StatementListener> listeners, Runnable afterSchemaReset) {
+            Function<SessionFactoryImplementor, @Nullable StatementListener> listeners,
+            Runnable afterSchemaReset,
+            Runnable afterSchemaGeneration) {
         this.listeners = listeners;
         this.afterSchemaReset = afterSchemaReset;
+        this.afterSchemaGeneration = afterSchemaGeneration;
     }
 
     /**
@@ -71,12 +76,14 @@ public final class ServiceDecorators {
      *
      * @param listeners returns null for a session factory without a cache
      * @param afterSchemaReset follows the creation or truncation of tables
+     * @param afterSchemaGeneration follows their creation or update
      */
     public static void install(
             ServiceRegistryImplementor registry,
             Function<SessionFactoryImplementor, @Nullable StatementListener> listeners,
-            Runnable afterSchemaReset) {
-        ServiceDecorators decorators = new ServiceDecorators(listeners, afterSchemaReset);
+            Runnable afterSchemaReset,
+            Runnable afterSchemaGeneration) {
+        ServiceDecorators decorators = new ServiceDecorators(listeners, afterSchemaReset, afterSchemaGeneration);
         replace(registry, JdbcServices.class, decorators::decorate);
         replace(registry, MutationExecutorService.class, decorators::decorate);
         replace(registry, SchemaManagementTool.class, decorators::decorate);
@@ -167,17 +174,27 @@ public final class ServiceDecorators {
     }
 
     private SchemaManagementTool decorate(SchemaManagementTool tool) {
-        Advice reset = (method, arguments, invocation) -> method.startsWith("do")
-                        && Stream.of(arguments)
-                                .anyMatch(each -> each instanceof TargetDescriptor target
-                                        && target.getTargetTypes().contains(TargetType.DATABASE))
-                ? proceed(invocation, afterSchemaReset)
-                : invocation.proceed();
         return proxy(SchemaManagementTool.class, tool, (method, arguments, invocation) -> switch (method) {
-            case "getSchemaCreator" -> proxy(SchemaCreator.class, Objects.requireNonNull(invocation.proceed()), reset);
-            case "getSchemaTruncator" ->
-                proxy(SchemaTruncator.class, Objects.requireNonNull(invocation.proceed()), reset);
+            case "getSchemaCreator" ->
+                observe(SchemaCreator.class, invocation, () -> {
+                    afterSchemaReset.run();
+                    afterSchemaGeneration.run();
+                });
+            case "getSchemaMigrator" -> observe(SchemaMigrator.class, invocation, afterSchemaGeneration);
+            case "getSchemaTruncator" -> observe(SchemaTruncator.class, invocation, afterSchemaReset);
             default -> invocation.proceed();
         });
+    }
+
+    private static <T> T observe(Class<T> type, Invocation getter, Runnable afterDatabaseChange) throws Throwable {
+        return proxy(
+                type,
+                Objects.requireNonNull(getter.proceed()),
+                (method, arguments, invocation) -> method.startsWith("do")
+                                && Stream.of(arguments)
+                                        .anyMatch(each -> each instanceof TargetDescriptor target
+                                                && target.getTargetTypes().contains(TargetType.DATABASE))
+                        ? proceed(invocation, afterDatabaseChange)
+                        : invocation.proceed());
     }
 }

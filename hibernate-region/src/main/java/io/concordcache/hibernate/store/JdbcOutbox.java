@@ -3,21 +3,14 @@ package io.concordcache.hibernate.store;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.Connections;
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.LockId;
-import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.store.CacheStore;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +37,6 @@ public final class JdbcOutbox implements Outbox {
 
     private final SessionFactoryImplementor factory;
     private final StoreConnection store;
-    private final long lockMillis;
     private final String insert;
     private final String select;
     private final String delete;
@@ -52,11 +44,9 @@ public final class JdbcOutbox implements Outbox {
     /** Whether the last poll failed, so that a failure is logged once. Confined to the timer thread. */
     private boolean failing;
 
-    private JdbcOutbox(
-            SessionFactoryImplementor factory, Class<?> entity, StoreConnection store, RegionSettings settings) {
+    private JdbcOutbox(SessionFactoryImplementor factory, Class<?> entity, StoreConnection store) {
         this.factory = factory;
         this.store = store;
-        this.lockMillis = settings.lockTimeout().toMillis();
         AbstractEntityPersister row =
                 (AbstractEntityPersister) factory.getMappingMetamodel().getEntityDescriptor(entity.getName());
         String table = row.getIdentifierTableName();
@@ -81,7 +71,7 @@ public final class JdbcOutbox implements Outbox {
      */
     public static Outbox start(
             SessionFactoryImplementor factory, Class<?> entity, StoreConnection store, RegionSettings settings) {
-        JdbcOutbox outbox = new JdbcOutbox(factory, entity, store, settings);
+        JdbcOutbox outbox = new JdbcOutbox(factory, entity, store);
         try {
             outbox.read();
         } catch (SQLException e) {
@@ -140,43 +130,11 @@ public final class JdbcOutbox implements Outbox {
         do {
             rows = read();
             if (!rows.isEmpty()) {
-                invalidate(rows.stream().map(Row::item).toList());
+                ChangeReplay.invalidate(store, rows.stream().map(Row::item).toList());
                 delete(rows);
                 LOG.info("Replayed {} changes from the outbox", rows.size());
             }
         } while (rows.size() == BATCH_SIZE);
-    }
-
-    private void invalidate(List<Item> items) {
-        TreeSet<Slot> slots = new TreeSet<>();
-        TreeSet<Slot> spaces = new TreeSet<>();
-        TreeSet<Long> caches = new TreeSet<>();
-        CacheStore all = store.store();
-        for (Item item : items) {
-            CacheInfo cache = all.cache(item.cacheName());
-            if (cache == null) {
-                continue; // nothing is cached there
-            }
-            if (item.key() == null) {
-                caches.add(cache.id());
-            } else {
-                (item.isSpace() ? spaces : slots).add(new Slot(cache.id(), item.key()));
-            }
-        }
-        slots.addAll(spaces);
-        LockId lock = store.newLockId();
-        StoreConnection.LockResult locked =
-                store.lock(new Command.SoftLock(lock, lockMillis, List.copyOf(slots), List.copyOf(caches)));
-        if (locked == StoreConnection.LockResult.TOO_LARGE) {
-            slots.forEach(slot -> caches.add(slot.cacheId()));
-            spaces.clear(); // a query space without an entry is treated as changed
-            locked = store.lock(new Command.SoftLock(lock, lockMillis, List.of(), List.copyOf(caches)));
-        }
-        if (locked != StoreConnection.LockResult.YES) {
-            throw new CacheException("a region was destroyed during the outbox replay");
-        }
-        store.unlock(
-                lock, List.of(), List.copyOf(spaces), Set.of()); // committed before the lock, so its loss is harmless
     }
 
     private List<Row> read() throws SQLException {

@@ -1,6 +1,8 @@
 package io.concordcache.hibernate.differential;
 
 import io.concordcache.hibernate.Databases;
+import io.concordcache.hibernate.SqlChanges;
+import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.store.CacheStore;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -28,12 +30,18 @@ import org.hibernate.stat.Statistics;
 /** Runs the same transactions on two databases: without a cache, and through two session factories that share one. */
 final class Comparison implements AutoCloseable {
     static final int ROUND_TRANSACTIONS = 100;
+    private static final Map<String, ?> NO_CACHE =
+            Map.of("hibernate.cache.use_second_level_cache", "false", "hibernate.cache.use_query_cache", "false");
 
     private final Model model;
     private final String referenceUrl;
     private final String cachedUrl;
     private final SessionFactory reference;
     private final List<SessionFactory> nodes;
+
+    /** Null unless the nodes watch changes by plain SQL. */
+    private final SessionFactory outside;
+
     private long failedTransactions;
 
     /**
@@ -44,11 +52,7 @@ final class Comparison implements AutoCloseable {
         this.model = model;
         referenceUrl = databases.get();
         cachedUrl = databases.get();
-        reference = open(
-                referenceUrl,
-                "create-only",
-                settings,
-                Map.of("hibernate.cache.use_second_level_cache", "false", "hibernate.cache.use_query_cache", "false"));
+        reference = open(referenceUrl, "create-only", settings, NO_CACHE);
         String prefix = UUID.randomUUID().toString();
         nodes = IntStream.range(0, 2)
                 .mapToObj(node -> open(
@@ -61,6 +65,9 @@ final class Comparison implements AutoCloseable {
                                 "hibernate.cache.region_prefix",
                                 prefix)))
                 .toList();
+        outside = settings.containsKey(RegionSettings.SQL_CHANGES_NAME)
+                ? open(cachedUrl, "none", settings, NO_CACHE)
+                : null;
     }
 
     private SessionFactory open(String url, String schemaAction, Map<String, ?> common, Map<String, ?> own) {
@@ -80,6 +87,7 @@ final class Comparison implements AutoCloseable {
         for (long seed = firstSeed; seed < firstSeed + rounds; seed++) {
             Random random = new Random(new SplittableRandom(seed).nextLong());
             Difference found = replay(Stream.generate(() -> Script.random(model, random))
+                    .map(script -> outside == null ? script : script.orOutsideWrite(random))
                     .limit(ROUND_TRANSACTIONS)
                     .toList());
             if (found != null) {
@@ -103,8 +111,11 @@ final class Comparison implements AutoCloseable {
         nodes.get(0).getSchemaManager().truncateMappedObjects();
         for (int i = 0; i < scripts.size(); i++) {
             Script script = scripts.get(i);
-            List<String> expected = ScriptRunner.run(reference, script);
-            List<String> actual = ScriptRunner.run(nodes.get(script.node()), script);
+            List<String> expected = run(reference, script);
+            List<String> actual = run(script.node() == Script.OUTSIDE ? outside : nodes.get(script.node()), script);
+            if (script.node() == Script.OUTSIDE) {
+                SqlChanges.of(nodes.get(i % 2)).awaitVisible();
+            }
             if (!actual.equals(expected)) {
                 return new Difference(scripts.subList(0, i + 1), expected, actual);
             }
@@ -114,6 +125,12 @@ final class Comparison implements AutoCloseable {
         }
         Difference rows = new Difference(scripts, rows(referenceUrl), rows(cachedUrl));
         return rows.actual.equals(rows.expected) ? null : rows;
+    }
+
+    private static List<String> run(SessionFactory factory, Script script) {
+        return script.sql() == null
+                ? ScriptRunner.run(factory, script)
+                : factory.fromTransaction(session -> session.doReturningWork(script.sql()::run));
     }
 
     /** Removes ever shorter runs of transactions, and then single steps, while a difference remains. */
@@ -146,6 +163,9 @@ final class Comparison implements AutoCloseable {
                         connection.getMetaData().getTables(null, connection.getSchema(), "%", new String[] {"TABLE"})) {
             while (tables.next()) {
                 String table = tables.getString("TABLE_NAME");
+                if (table.startsWith("concord_change")) {
+                    continue;
+                }
                 try (ResultSet rows = statement.executeQuery("select * from " + table)) {
                     while (rows.next()) {
                         StringBuilder row = new StringBuilder(table);
@@ -185,5 +205,8 @@ final class Comparison implements AutoCloseable {
     public void close() {
         nodes.forEach(SessionFactory::close);
         reference.close();
+        if (outside != null) {
+            outside.close();
+        }
     }
 }

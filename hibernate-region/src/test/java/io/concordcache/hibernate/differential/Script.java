@@ -8,10 +8,21 @@ import java.util.stream.Stream;
 /**
  * One generated transaction.
  *
- * @param node which of the two caching session factories runs it
+ * @param node which of the two caching session factories runs it, or {@link #OUTSIDE}
  * @param filterBound the argument of the model's filters; 0 leaves them disabled
+ * @param sql runs in place of the steps, or null
  */
-record Script(int node, String tenant, int filterBound, boolean isStateless, boolean commits, List<Step> steps) {
+record Script(
+        int node,
+        String tenant,
+        int filterBound,
+        boolean isStateless,
+        boolean commits,
+        List<Step> steps,
+        PlainSql sql) {
+    /** Another application on the same database, without a cache. */
+    static final int OUTSIDE = 2;
+
     static Script random(Model model, Random random) {
         double writeShare = random.nextInt(3) == 0 ? 0.7 : 0;
         return new Script(
@@ -22,17 +33,30 @@ record Script(int node, String tenant, int filterBound, boolean isStateless, boo
                 random.nextInt(8) != 0,
                 Stream.generate(() -> Step.random(model, writeShare, random))
                         .limit(1 + random.nextInt(4))
-                        .toList());
+                        .toList(),
+                null);
+    }
+
+    /** Returns this script, or at times a write that the cache does not see. */
+    Script orOutsideWrite(Random random) {
+        if (random.nextInt(14) == 0) {
+            return new Script(OUTSIDE, tenant, 0, false, true, List.of(), PlainSql.random(random));
+        }
+        boolean isOutside = steps.stream().anyMatch(step -> !step.operation().isRead()) && random.nextBoolean();
+        return new Script(isOutside ? OUTSIDE : node, tenant, filterBound, isStateless, commits, steps, null);
     }
 
     Script withoutStep(int index) {
         List<Step> rest = new ArrayList<>(steps);
         rest.remove(index);
-        return new Script(node, tenant, filterBound, isStateless, commits, rest);
+        return new Script(node, tenant, filterBound, isStateless, commits, rest, sql);
     }
 
     @Override
     public String toString() {
+        if (sql != null) {
+            return sql.toString();
+        }
         return "node " + node + (tenant == null ? "" : " tenant " + tenant)
                 + (filterBound == 0 ? "" : " filter " + filterBound) + (isStateless ? " stateless " : " ") + steps
                 + (commits ? "" : " rollback");

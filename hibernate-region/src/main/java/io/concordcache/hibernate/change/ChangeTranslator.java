@@ -1,0 +1,208 @@
+package io.concordcache.hibernate.change;
+
+import io.concordcache.hibernate.codec.KeyCodec;
+import io.concordcache.hibernate.database.DatabaseSchema;
+import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.ColumnType;
+import io.concordcache.hibernate.mapping.Dependency;
+import io.concordcache.hibernate.mapping.KeyColumn;
+import io.concordcache.hibernate.mapping.MutationType;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.hibernate.mapping.TableChange;
+import io.concordcache.hibernate.mapping.WatchedTable;
+import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.store.Outbox;
+import io.concordcache.hibernate.store.RegionHandle;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreMetrics;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the keys, regions and query spaces that changed rows invalidate. Thread-safe. */
+final class ChangeTranslator {
+    private static final UUID THIS_JVM = UUID.randomUUID();
+
+    /** The id that the metrics give a single node. */
+    private static final String SINGLE_NODE = "member";
+
+    private final RegionContext context;
+    private final Map<String, List<WatchedTable>> tables;
+    private final @Nullable RegionHandle timestamps;
+    private final List<RegionHandle> regions;
+    private final String rulesDigest;
+
+    ChangeTranslator(RegionContext context, List<WatchedTable> watched) {
+        this.context = context;
+        tables = watched.stream().collect(Collectors.groupingBy(WatchedTable::name));
+        timestamps = context.sessionFactory().getCache().getTimestampsCache().getRegion() instanceof RegionHandle region
+                ? region
+                : null;
+        List<Role> roles = watched.stream()
+                .flatMap(this::roles)
+                .distinct()
+                .sorted(Comparator.comparing(Role::toString))
+                .toList();
+        regions = Stream.concat(roles.stream().map(this::regionOf), Stream.ofNullable(timestamps))
+                .distinct()
+                .toList();
+        rulesDigest = digest(List.of(
+                singleNodeId(context.store().store()),
+                context.mapping().querySignature(),
+                context.settings().sqlChanges().maxStaleness(),
+                CacheMapping.hasTenants(context.sessionFactory()),
+                roles.stream().map(role -> role + regionOf(role).cacheName()).toList(),
+                watched.stream()
+                        .map(table -> table.identifier().render()
+                                + table.spaces()
+                                + roles(table).map(Role::toString).sorted().toList())
+                        .toList()));
+    }
+
+    private static String digest(List<?> parts) {
+        return UUID.nameUUIDFromBytes(parts.toString().getBytes(StandardCharsets.UTF_8))
+                .toString();
+    }
+
+    /** The ids of caches are their creation times, which the single nodes of instances that start together may share. */
+    private static String singleNodeId(CacheStore store) {
+        StoreMetrics.MemberMetrics member = store.metrics().member();
+        return member != null && member.id().equals(SINGLE_NODE) ? THIS_JVM + "/" + System.identityHashCode(store) : "";
+    }
+
+    /** Returns an id that is equal on the nodes that invalidate the same keys in the same store. */
+    String cursorId() {
+        return digest(
+                List.of(rulesDigest, regions.stream().map(RegionHandle::cacheId).toList()));
+    }
+
+    /** Returns the cached roles and the query spaces that are read from these tables. */
+    Set<Object> readersOf(Stream<WatchedTable> some) {
+        return some.flatMap(table -> Stream.<Object>concat(roles(table), table.spaces().stream()))
+                .collect(Collectors.toSet());
+    }
+
+    private Stream<Role> roles(WatchedTable table) {
+        return context.mapping().graph().dependenciesOn(table.name()).stream().map(Dependency::role);
+    }
+
+    private RegionHandle regionOf(Role role) {
+        return (RegionHandle) Objects.requireNonNull(CacheMapping.access(context.sessionFactory(), role))
+                .getRegion();
+    }
+
+    /** Ignores the tables that only other applications watch. */
+    Set<Outbox.Item> translate(List<RowChange> changes) {
+        Set<Outbox.Item> items = new HashSet<>();
+        for (RowChange change : changes) {
+            for (WatchedTable table : tables.getOrDefault(change.table(), List.of())) {
+                if (timestamps != null) {
+                    for (String space : table.spaces()) {
+                        items.add(new Outbox.Item(timestamps.cacheName(), KeyCodec.ofQuerySpace(space), true));
+                    }
+                }
+                for (Dependency dependency : context.mapping().graph().dependenciesOn(table.name())) {
+                    if (affects(change, table, dependency)) {
+                        addKeys(change, table, dependency, items);
+                    }
+                }
+            }
+        }
+        return items;
+    }
+
+    private boolean affects(RowChange change, WatchedTable table, Dependency dependency) {
+        MutationType type = change.type();
+        if (type == null) {
+            return true;
+        }
+        if (dependency.role().kind() == Role.Kind.ENTITY && dependency.use() == Dependency.Use.PRIMARY_ROW) {
+            // A new row in the table of a joined subclass may change the class of an existing entity.
+            return type != MutationType.INSERT || entity(dependency.role()).hasSubclasses();
+        }
+        Set<String> columns = change.columns();
+        return dependency.isAffectedBy(new TableChange(
+                table.name(),
+                type,
+                columns != null && Collections.disjoint(columns, table.identityColumns()) ? columns : null));
+    }
+
+    private void addKeys(RowChange change, WatchedTable table, Dependency dependency, Set<Outbox.Item> items) {
+        String cache = regionOf(dependency.role()).cacheName();
+        Outbox.Item wholeRegion = new Outbox.Item(cache, null, false);
+        List<WatchedTable.Key> keys = table.keys().stream()
+                .filter(key -> key.role().equals(dependency.role()))
+                .toList();
+        if (keys.isEmpty()
+                || change.type() == null
+                || !(dependency.isPerEntry() || dependency.use() == Dependency.Use.ELEMENTS)
+                || context.mapping().loaderSql(dependency.role()) != null) {
+            items.add(wholeRegion);
+        } else if (!items.contains(wholeRegion)) {
+            try {
+                keys.forEach(key -> change.images()
+                        .forEach(image -> encode(table, key, image)
+                                .ifPresent(bytes -> items.add(new Outbox.Item(cache, bytes, false)))));
+            } catch (IllegalArgumentException notConvertible) {
+                items.add(wholeRegion);
+            }
+        }
+    }
+
+    /** Returns nothing for a null key, as of an element without an owner. */
+    private Optional<Bytes> encode(WatchedTable table, WatchedTable.Key key, Map<String, Optional<String>> image) {
+        Object[] values = key.columns().stream()
+                .flatMap(column -> value(table, column, image).stream())
+                .toArray();
+        if (values.length < key.columns().size()) {
+            return Optional.empty();
+        }
+        Object parts = key.isComposite() ? values : values[0];
+        KeyColumn tenantColumn = key.tenant();
+        String tenant = tenantColumn == null
+                ? null
+                : value(table, tenantColumn, image)
+                        .orElseThrow(IllegalArgumentException::new)
+                        .toString();
+        return Optional.of(
+                key.role().kind() == Role.Kind.ENTITY
+                        ? context.keys().ofEntityParts(parts, entity(key.role()), tenant)
+                        : context.keys()
+                                .ofCollectionParts(
+                                        parts,
+                                        context.sessionFactory()
+                                                .getMappingMetamodel()
+                                                .getCollectionDescriptor(
+                                                        key.role().name()),
+                                        tenant));
+    }
+
+    private Optional<Object> value(WatchedTable table, KeyColumn column, Map<String, Optional<String>> image) {
+        String name = PostgresqlDdl.storedName(column.name());
+        if (!image.containsKey(name)) {
+            throw new IllegalArgumentException(name + " was not recorded");
+        }
+        DatabaseSchema schema = context.database().schema();
+        ColumnType type = schema == null
+                ? ColumnType.UNKNOWN
+                : schema.columns().getOrDefault(table.name() + "." + SqlNames.normalize(name), ColumnType.UNKNOWN);
+        return image.get(name).map(text -> column.parse(text, type));
+    }
+
+    private EntityPersister entity(Role role) {
+        return context.sessionFactory().getMappingMetamodel().getEntityDescriptor(role.name());
+    }
+}

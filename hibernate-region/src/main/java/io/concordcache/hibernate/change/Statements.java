@@ -1,0 +1,70 @@
+package io.concordcache.hibernate.change;
+
+import io.concordcache.hibernate.database.Connections;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+
+/** Runs single JDBC statements with timeouts. */
+final class Statements {
+    static final int TIMEOUT_SECONDS = 10;
+
+    interface RowMapper<T> {
+        T map(ResultSet row) throws SQLException;
+    }
+
+    private Statements() {}
+
+    /**
+     * Runs the work in auto-commit mode, so that a paused node holds no lock and no snapshot.
+     *
+     * @param timeoutSeconds after which a silent database fails the work
+     */
+    static <T> T run(SessionFactoryImplementor factory, int timeoutSeconds, Connections.Work<T> work)
+            throws SQLException {
+        return Connections.run(factory, connection -> {
+            boolean wasAutoCommit = connection.getAutoCommit();
+            int networkMillis = connection.getNetworkTimeout();
+            try {
+                connection.setNetworkTimeout(Runnable::run, timeoutSeconds * 1000);
+                connection.setAutoCommit(true);
+                return work.execute(connection);
+            } finally {
+                if (!connection.isClosed()) {
+                    connection.setAutoCommit(wasAutoCommit);
+                    connection.setNetworkTimeout(Runnable::run, networkMillis);
+                }
+            }
+        });
+    }
+
+    static <T> List<T> query(Connection connection, String sql, RowMapper<T> mapper, Object... parameters)
+            throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql);
+                ResultSet rows = bind(statement, parameters).executeQuery()) {
+            List<T> all = new ArrayList<>();
+            while (rows.next()) {
+                all.add(mapper.map(rows));
+            }
+            return all;
+        }
+    }
+
+    static int update(Connection connection, String sql, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            return bind(statement, parameters).executeUpdate();
+        }
+    }
+
+    private static PreparedStatement bind(PreparedStatement statement, Object... parameters) throws SQLException {
+        statement.setQueryTimeout(TIMEOUT_SECONDS);
+        for (int i = 0; i < parameters.length; i++) {
+            statement.setObject(i + 1, parameters[i]);
+        }
+        return statement;
+    }
+}

@@ -1,0 +1,69 @@
+package io.concordcache.hibernate.region;
+
+import io.concordcache.hibernate.config.SqlChangeSettings;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.mapping.SqlNames;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Sends reads of watched tables to the database, unless this node has recently applied their changes by plain SQL. Thread-safe. */
+public final class FreshnessGate {
+    /** @param denied roles and query spaces */
+    private record Poll(long beganNanos, Set<Object> denied) {}
+
+    /** @param readers roles and query spaces */
+    private record Scope(Set<String> tables, Set<Object> readers, boolean hasTenants) {}
+
+    private final boolean isEnabled;
+    private final long maxStalenessNanos;
+    private volatile @Nullable Scope scope;
+    private volatile @Nullable Poll lastPoll;
+
+    public FreshnessGate(SqlChangeSettings settings) {
+        isEnabled = settings.isEnabled();
+        maxStalenessNanos = settings.maxStaleness().toNanos();
+    }
+
+    /**
+     * Limits the check to the readers of some tables. Until then, all reads are denied.
+     *
+     * @param readers roles and query spaces
+     * @param hasTenants whether invalidations reach keys that contain a tenant
+     */
+    public void watch(Set<String> tables, Set<Object> readers, boolean hasTenants) {
+        scope = new Scope(tables, readers, hasTenants);
+    }
+
+    /**
+     * Records that all changes committed before this {@link System#nanoTime} are invalidated.
+     *
+     * @param denied the roles and query spaces whose changes may not have been recorded
+     */
+    public void recordPoll(long beganNanos, Set<Object> denied) {
+        lastPoll = new Poll(beganNanos, denied);
+    }
+
+    /** Must be called before the store is read. */
+    public boolean allows(Role role, boolean keyHasTenant) {
+        Scope watched = scope;
+        return watched == null
+                ? !isEnabled
+                : ((watched.hasTenants || !keyHasTenant) && isFresh(role)) || !watched.readers.contains(role);
+    }
+
+    /** Denies a watched table under another spelling than the one that is invalidated. */
+    boolean allowsSpace(String space) {
+        Scope watched = scope;
+        if (watched == null) {
+            return !isEnabled;
+        }
+        return watched.readers.contains(space) ? isFresh(space) : !watched.tables.contains(SqlNames.normalize(space));
+    }
+
+    private boolean isFresh(Object reader) {
+        Poll poll = lastPoll;
+        return poll != null
+                && System.nanoTime() - poll.beganNanos <= maxStalenessNanos
+                && (poll.denied.isEmpty() || !poll.denied.contains(reader));
+    }
+}

@@ -1,0 +1,223 @@
+package io.concordcache.hibernate.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.hibernate.SqlChanges;
+import io.concordcache.hibernate.config.RegionSettings;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What a change by plain SQL invalidates, and what it leaves cached. */
+@Tag("system")
+class SqlChangesTest extends ChangeFixture {
+    @Test
+    void eachKindOfStatementInvalidatesItsReadersOnly() {
+        startShop(Map.of());
+        productsOf(1).caches("[tea]");
+        productsOf(2).caches("[rice]");
+        productsOf(3).caches("[saw]");
+        byCode("a").caches("tea");
+        byCode("c").caches("saw");
+        names().caches("[tea, rice, saw]");
+
+        change("update Product set name = name");
+        names().stillHits("[tea, rice, saw]");
+
+        change("update Product set name = 'mate' where id = 1");
+        product(1).caches("mate");
+        names().caches("[mate, rice, saw]");
+        productsOf(1).stillHits("[mate]");
+
+        change("update Product set category_id = 2 where id = 1");
+        productsOf(1).caches("[]");
+        productsOf(2).caches("[mate, rice]");
+
+        change("insert into Product (id, code, name, category_id) values (4, 'd', 'milk', 1)");
+        productsOf(1).caches("[milk]");
+        byCode("c").stillHits("saw");
+
+        change("update Product set code = 'x' where id = 1; update Product set code = 'a' where id = 4");
+        byCode("a").caches("milk");
+
+        change("update Product set id = 5 where id = 4");
+        byCode("a").caches("milk");
+        productsOf(1).caches("[milk]");
+        assertThat(product(4).get()).isEqualTo("null");
+
+        change("delete from Category where id = 2");
+        assertThat(product(2).get()).isEqualTo("null");
+        names().caches("[saw, milk]");
+        productsOf(3).stillHits("[saw]");
+
+        change("truncate Product");
+        assertThat(List.of(product(3).get(), byCode("a").get())).containsOnly("null");
+        productsOf(3).caches("[]");
+        names().caches("[]");
+    }
+
+    @Test
+    void keysOfAllTypesAndQuotedNamesInASchema() {
+        sql("create schema \"My 'Shop\"");
+        app = open(
+                Map.of("hibernate.default_schema", "`My 'Shop`", SCHEMA_ACTION, "create-only"),
+                Shop.Token.class,
+                Shop.Bin.class,
+                Shop.Holiday.class,
+                Shop.Country.class,
+                Shop.Article.class);
+        String tokens = "\"User's %s; $body$ ü\"";
+        UUID first = UUID.randomUUID();
+        UUID second = UUID.randomUUID();
+        String path = "set search_path = \"My 'Shop\";";
+        change(path + """
+            insert into %s ("Order 'Id", name) values ('%s', 'old'), ('%s', 'kept');
+            insert into Bin (zone, aisle, name) values ('7', 1, 'old'), ('1', 7, 'kept');
+            insert into Product (code, name) values ('NULL, "ü"', 'old'), ('', 'kept');
+            insert into Holiday (id, name) values ('1970-01-01', 'old');
+            insert into Country (id, name) values ('de', 'old')""".formatted(tokens, first, second));
+        List<Read> changed = List.of(
+                find(Shop.Token.class, first),
+                find(Shop.Bin.class, new Shop.Place("7", 1)),
+                find(Shop.Article.class, "NULL, \"ü\""),
+                find(Shop.Holiday.class, LocalDate.EPOCH),
+                find(Shop.Country.class, "de   "));
+        List<Read> kept = List.of(
+                find(Shop.Token.class, second),
+                find(Shop.Bin.class, new Shop.Place("1", 7)),
+                find(Shop.Article.class, ""));
+        changed.forEach(each -> each.caches("old"));
+        kept.forEach(each -> each.caches("kept"));
+
+        Stream.of(tokens, "Bin", "Product", "Holiday", "Country")
+                .forEach(table -> change(path + "update " + table + " set name = 'new' where name = 'old'"));
+
+        changed.forEach(each -> each.caches("new"));
+        kept.forEach(each -> each.stillHits("kept"));
+        assertThat(find(Shop.Country.class, "de").get()).isEqualTo("new");
+    }
+
+    @Test
+    void keysHaveTheTenantOfTheirRow() {
+        app = open(Map.of(), Shop.Note.class);
+        change("insert into Note (id, tenant, name) values (1, 'north', 'moved'), (2, 'north', 'kept')");
+        find(Shop.Note.class, 1L).as("north").caches("moved");
+        find(Shop.Note.class, 2L).as("north").caches("kept");
+
+        change("update Note set tenant = 'south' where id = 1");
+
+        assertThat(find(Shop.Note.class, 1L).as("north").get()).isEqualTo("null");
+        find(Shop.Note.class, 2L).as("north").stillHits("kept");
+    }
+
+    @Test
+    void aTransactionThatCommitsLateIsNotSkipped() throws SQLException {
+        startShop(Map.of());
+        try (Connection slow = DriverManager.getConnection(url)) {
+            slow.setAutoCommit(false);
+            slow.setSavepoint();
+            Statements.update(slow, "update Product set name = 'late' where id = 1");
+            change("update Product set name = 'early' where id = 2");
+            product(1).caches("tea");
+            slow.commit();
+        }
+        SqlChanges.of(app).awaitVisible();
+        product(1).caches("late");
+    }
+
+    @Test
+    void aLoadFromBeforeTheChangeIsNotCached() {
+        startShop(Map.of("hibernate.connection.isolation", "REPEATABLE_READ"));
+        app.inTransaction(session -> {
+            session.find(Shop.Category.class, 3L);
+            change("update Product set name = 'mate' where id = 1");
+            assertThat(session.find(Shop.Product.class, 1L)).hasToString("tea");
+        });
+        product(1).caches("mate");
+    }
+
+    @Test
+    void applicationsWithOtherStoresAndMappingsAllSeeAChange() {
+        startShop(Map.of(BOUND, "1s"));
+        Read ofSingleNode = product(1)
+                .in(open(
+                        Map.of(BOUND, "1s", "hibernate.cache.concord.uri", "concord:local?cluster.name=sql"),
+                        Shop.CATALOG));
+        Read ofArticle = find(Shop.Article.class, "a").in(open(Map.of(BOUND, "1s"), Shop.Article.class));
+        List<Read> all = List.of(product(1), ofSingleNode, ofArticle);
+        all.forEach(each -> each.caches("tea"));
+
+        change("update Product set name = 'mate' where id = 1");
+        all.forEach(each -> each.caches("mate"));
+
+        sql("create user job; grant select, update on Product to job");
+        sql("set role job; update Product set name = 'milk' where id = 1");
+        sql("set role job; select concord_await_changes()");
+        all.forEach(each -> each.caches("milk"));
+        assertThatThrownBy(() -> sql("delete from Product; select concord_await_changes()"))
+                .hasMessageContaining("commit first");
+    }
+
+    @Test
+    void onlyChosenEntitiesAndDeclaredTablesAreWatched() throws SQLException {
+        sql("create table rate as select 1 as percent");
+        startShop(Map.of(WATCHED, "Product", WATCHED + "-tables", "rate"));
+        Function<String, Read> rate =
+                space -> read(session -> session.createNativeQuery("select percent from " + space, Integer.class)
+                        .addSynchronizedQuerySpace(space)
+                        .setCacheable(true)
+                        .list());
+        rate.apply("rate").caches("[1]");
+
+        change("update rate set percent = 2");
+
+        rate.apply("rate").caches("[2]");
+        rate.apply("public.RATE").bypassesTheCache("[2]");
+        product(1).as("undeclared tenant").bypassesTheCache("tea");
+        assertThat(count("pg_trigger where tgname = 'concord_row'")).isEqualTo(2);
+    }
+
+    @Test
+    void viewsAndPartitionsFollowTheirRows() {
+        sql("""
+            create table Product (id bigint, name text) partition by list (id);
+            create table one partition of Product for values in (1);
+            create table two partition of Product for values in (2);
+            create view Offer as select * from Product;
+            insert into Product values (1, 'tea'), (2, 'rice')""");
+        app = open(Map.of(SCHEMA_ACTION, "none"), Shop.Offer.class);
+        change(SqlChanges.of(app).installScript());
+        Read tea = find(Shop.Offer.class, 1L);
+        Read rice = find(Shop.Offer.class, 2L);
+        tea.caches("tea");
+
+        change("update one set name = 'mate'");
+        tea.caches("mate");
+        change("truncate one");
+        assertThat(tea.get()).isEqualTo("null");
+        rice.caches("rice");
+        change("alter table Product detach partition two");
+        assertThat(rice.get()).isEqualTo("null");
+    }
+
+    @Test
+    void wrongSettingsFailStartup() {
+        assertThatThrownBy(() -> open(Map.of("hibernate.connection.url", "jdbc:h2:mem:refused"), Shop.CATALOG))
+                .hasStackTraceContaining("only PostgreSQL, but the database is H2");
+        assertThatThrownBy(() -> open(Map.of(WATCHED, "Prodcut"), Shop.CATALOG))
+                .hasStackTraceContaining("'Prodcut'")
+                .hasStackTraceContaining("[Category, Product]");
+        assertThatThrownBy(() -> RegionSettings.of(Map.of(BOUND, "2s"))).hasMessageContaining(WATCHED);
+        assertThatThrownBy(() -> SqlChanges.of(open(Map.of(WATCHED, "none"), Shop.CATALOG)))
+                .hasMessageContaining(WATCHED);
+    }
+}
