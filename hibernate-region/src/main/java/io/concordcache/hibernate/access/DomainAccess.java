@@ -16,6 +16,7 @@ import java.io.Serializable;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.hibernate.StatelessSession;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.DomainDataRegion;
@@ -109,9 +110,11 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         return type == AccessType.READ_ONLY;
     }
 
-    /** Returns whether a writer caches the state that it wrote. */
+    /** Returns whether a writer caches the state that it wrote. In a watched table, plain SQL may have changed the columns that it did not write. */
     final boolean cachesWrites() {
-        return storesValues() && type != AccessType.NONSTRICT_READ_WRITE;
+        return storesValues()
+                && type != AccessType.NONSTRICT_READ_WRITE
+                && !context().freshness().watches(role);
     }
 
     @Override
@@ -165,7 +168,13 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         Bytes state = context().values().write(region.getName(), tag.get(), value);
         return state != null
                 && !(isMinimal && region.writer().wasSent(bytes(key), state, transaction))
-                && region.writer().offerLoad(bytes(key), state, transaction);
+                && send(transaction, state, () -> region.writer().offerLoad(bytes(key), state, transaction));
+    }
+
+    private boolean send(TransactionSync transaction, Bytes state, BooleanSupplier sending) {
+        return context().freshness().watches(role)
+                ? transaction.sendAfterCommit(state, sending)
+                : sending.getAsBoolean();
     }
 
     /** Other SQL than the loader's can return a deleted or restricted row, another tenant's, or computed values. */
@@ -181,7 +190,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             region.writer().discard(key);
             return false;
         }
-        return region.writer().refresh(key, state, transaction);
+        return send(transaction, state, () -> region.writer().refresh(key, state, transaction));
     }
 
     @Override

@@ -43,6 +43,11 @@ public final class FreshnessGate {
         lastPoll = new Poll(beganNanos, denied);
     }
 
+    public boolean watches(Role role) {
+        Scope watched = scope;
+        return watched == null ? isEnabled : watched.readers.contains(role);
+    }
+
     /** Must be called before the store is read. */
     public boolean allows(Role role, boolean keyHasTenant) {
         Scope watched = scope;

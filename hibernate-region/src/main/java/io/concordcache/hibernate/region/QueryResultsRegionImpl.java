@@ -10,6 +10,7 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import org.hibernate.cache.spi.QueryResultsRegion;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
@@ -78,9 +79,12 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         Bytes bytes = context().values().write(getName(), tag.get(), value);
         if (bytes != null) {
             Bytes name = key(key, session);
-            writer().offer(
+            BooleanSupplier send = () -> writer().offer(
                             name,
                             new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, Expiry.BY_RULE)));
+            var unused = context().settings().sqlChanges().isEnabled()
+                    ? TransactionSync.of(session).sendAfterCommit(bytes, send)
+                    : send.getAsBoolean();
         }
     }
 }

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.hibernate.SessionEventListener;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.CacheTransactionSynchronization;
@@ -76,6 +77,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     /** Set while {@link #lockForStatement} collects locks. */
     private @Nullable LockRequest collected;
 
+    private @Nullable DeferredLoads deferredLoads;
     private @Nullable String nativeSql;
     private boolean isRegistered;
     private boolean observesFlushes;
@@ -276,6 +278,22 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             reads = new SessionReads(store.loads(), () -> ownsTransaction);
         }
         return reads;
+    }
+
+    /** Sends a loaded value when the transaction has committed, or without one at once. Returns false if it was dropped. */
+    public boolean sendAfterCommit(Bytes value, BooleanSupplier send) {
+        if (!session.isTransactionInProgress()) {
+            return send.getAsBoolean();
+        }
+        DeferredLoads loads = deferredLoads;
+        if (loads == null || loads.hasEnded()) {
+            loads = new DeferredLoads();
+            deferredLoads = loads;
+            session.getTransactionCoordinator().getLocalSynchronizations().registerSynchronization(loads);
+        }
+        return loads.add(value, () -> {
+            var unused = send.getAsBoolean();
+        });
     }
 
     /** See {@link RegionReads#takeArrival}. */

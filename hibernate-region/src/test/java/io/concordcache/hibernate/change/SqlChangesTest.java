@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.hibernate.Session;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -143,6 +144,35 @@ class SqlChangesTest extends ChangeFixture {
             assertThat(session.find(Shop.Product.class, 1L)).hasToString("tea");
         });
         product(1).caches("mate");
+    }
+
+    @Test
+    void uncommittedSqlInASessionsTransactionIsNotCached() {
+        startShop(Map.of());
+        try (Session session = app.openSession()) {
+            session.beginTransaction();
+            session.doWork(
+                    connection -> Statements.update(connection, "update Product set name = 'dirty' where id = 1"));
+            assertThat(productsOf(1).work().apply(session)).hasToString("[dirty]");
+            assertThat(names().work().apply(session)).hasToString("[dirty, rice, saw]");
+            product(1).caches("tea");
+            session.getTransaction().rollback();
+        }
+        names().caches("[tea, rice, saw]");
+        product(1).stillHits("tea");
+        app.inTransaction(session -> session.find(Shop.Product.class, 2L));
+        product(2).stillHits("rice");
+    }
+
+    @Test
+    void aWriteThroughHibernateIsVisibleAtOnceAsTheDatabaseStoredIt() {
+        startShop(Map.of());
+        sql(
+                "create function shout() returns trigger language plpgsql as 'begin new.name = upper(new.name); return new; end';"
+                        + "create trigger shout before update on Category for each row execute function shout()");
+        find(Shop.Category.class, 1L).caches("drinks");
+        app.inTransaction(session -> session.find(Shop.Category.class, 1L).name = "teas");
+        find(Shop.Category.class, 1L).caches("TEAS");
     }
 
     @Test

@@ -127,10 +127,15 @@ final class Comparison implements AutoCloseable {
         return rows.actual.equals(rows.expected) ? null : rows;
     }
 
-    private static List<String> run(SessionFactory factory, Script script) {
-        return script.sql() == null
-                ? ScriptRunner.run(factory, script)
-                : factory.fromTransaction(session -> session.doReturningWork(script.sql()::run));
+    private List<String> run(SessionFactory factory, Script script) {
+        if (script.sql() == null) {
+            return ScriptRunner.run(factory, script);
+        }
+        try (Connection connection = DriverManager.getConnection(factory == reference ? referenceUrl : cachedUrl)) {
+            return script.sql().run(connection);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Removes ever shorter runs of transactions, and then single steps, while a difference remains. */
