@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.change.ChangeMetrics;
 import io.concordcache.hibernate.change.ChangePoller;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.ValueCodec;
@@ -48,6 +49,7 @@ final class SessionFactoryCache implements RegionContext {
     private final SharedTransaction.JtaRegistry<TransactionSync> jtaTransactions =
             new SharedTransaction.JtaRegistry<>();
     private final StatementListener invalidator = new StatementInvalidator(this);
+    private final ChangeMetrics changeMetrics = new ChangeMetrics();
     private volatile @Nullable SessionFactoryImplementor sessionFactory;
     private volatile @Nullable LazyMapping mapping;
     private volatile @Nullable ChangePoller changePoller;
@@ -137,6 +139,7 @@ final class SessionFactoryCache implements RegionContext {
                 poller.install();
             }
             poller.start();
+            changeMetrics.register(store.store(), poller);
         }
     }
 
@@ -256,6 +259,7 @@ final class SessionFactoryCache implements RegionContext {
 
     /** Waits for a pending open, so that the directory and the port are free on return. */
     void stop() {
+        changeMetrics.close();
         ChangePoller poller = changePoller;
         if (poller != null) {
             poller.close();
