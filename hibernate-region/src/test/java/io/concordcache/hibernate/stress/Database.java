@@ -34,7 +34,10 @@ public enum Database {
             return Files.isDirectory(Path.of(PARENT));
         }
 
-        /** Runs as another user, because PostgreSQL refuses to run as root. */
+        /**
+         * Runs as another user, because PostgreSQL refuses to run as root. An input line names a signal that stops the
+         * server, which then starts again.
+         */
         @Override
         public List<String> command(String address, Path directory) {
             try (Stream<Path> versions = Files.list(Path.of(PARENT))) {
@@ -52,11 +55,15 @@ public enum Database {
                         cd $1
                         $0/initdb -D data -U stress -A trust >initdb.log
                         echo 'host all all 10.77.0.0/24 trust' >>data/pg_hba.conf
-                        $0/postgres -D data -c listen_addresses=$2 -c unix_socket_directories= -c fsync=off \\
-                            -c lock_timeout=5s -c deadlock_timeout=200ms -c client_connection_check_interval=1s &
-                        trap "kill $!; wait" EXIT
-                        echo up
-                        cat >/dev/null
+                        trap 'kill $!; wait' EXIT
+                        while :; do
+                            $0/postgres -D data -c listen_addresses=$2 -c unix_socket_directories= -c fsync=off \\
+                                -c lock_timeout=5s -c deadlock_timeout=200ms -c client_connection_check_interval=1s &
+                            echo up
+                            read -r signal || break
+                            kill -s $signal $!
+                            wait
+                        done
                         """, programs, directory.toString(), address);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

@@ -31,7 +31,9 @@ final class FaultyStore implements InvocationHandler {
         /** Soft locks expire immediately, so changes are not visible to the cache until after the commit. */
         NO_LOCK,
         /** A load is accepted however old it is, unless the key is locked. */
-        ANY_LOAD
+        ANY_LOAD,
+        /** A node uses the cache however long ago it last polled for SQL changes. */
+        NO_LAG_CHECK
     }
 
     private final Object target;

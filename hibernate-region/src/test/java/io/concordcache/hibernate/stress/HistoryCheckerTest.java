@@ -3,13 +3,15 @@ package io.concordcache.hibernate.stress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.stress.Observation.Kind;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
  * Row 0 is inserted between 100 and 200, updated between 300 and 400, and deleted between 500 and 600. Row 1 is
- * inserted with it.
+ * inserted with it. A read may miss a commit by plain SQL for 1,000.
  */
 class HistoryCheckerTest {
     private static final List<Observation> WRITTEN = List.of(
@@ -24,7 +26,7 @@ class HistoryCheckerTest {
     private static List<String> verdict(List<Observation> written, Observation... read) {
         List<Observation> all = new ArrayList<>(List.of(read));
         all.addAll(written);
-        return HistoryChecker.findViolations(all::stream, 2);
+        return HistoryChecker.findViolations(all::stream, 2, Duration.ofNanos(1_000));
     }
 
     private static void assertValid(long from, long to, Kind what, String... words) {
@@ -107,6 +109,62 @@ class HistoryCheckerTest {
         rolledBack.add(new Observation(Kind.BEGUN, 0, 250, 250, "t0", "2", "c", "=", "="));
         rolledBack.addAll(WRITTEN.subList(3, 7));
         assertThat(verdict(rolledBack, new Observation(Kind.ROW, 0, 310, 320, "c", "n")))
+                .hasSize(1);
+    }
+
+    /** Returns the history in which plain SQL changes all of row 0 between 300 and 400, and more follows. */
+    private static List<Observation> changedOutside(Observation... more) {
+        List<Observation> written = new ArrayList<>(WRITTEN.subList(0, 3));
+        written.add(new Observation(Kind.BEGUN_OUTSIDE, 0, 300, 300, "t2", "2", "b", "o", "p"));
+        written.add(new Observation(Kind.COMMITTED, 0, 400, 400, "t2"));
+        written.addAll(List.of(more));
+        return written;
+    }
+
+    /** Reads the first state of row 0 in each way, and returns the ways that are invalid. */
+    private static List<Kind> staleAt(long from, List<Observation> written) {
+        return Stream.of(
+                        new Observation(Kind.ROW, 0, from, from + 10, "a", "n"),
+                        new Observation(Kind.MARKS, 0, from, from + 10, "m"),
+                        new Observation(Kind.NAMED, 0, from, from + 10, "n", "true"),
+                        new Observation(Kind.ALL, 0, from, from + 10, "a", "x"))
+                .filter(read -> !verdict(written, read).isEmpty())
+                .map(Observation::what)
+                .toList();
+    }
+
+    @Test
+    void anOutsideCommitMayBeMissedUpToTheBound() {
+        assertThat(staleAt(1_400, changedOutside())).isEmpty();
+        assertThat(staleAt(1_401, changedOutside())).containsExactly(Kind.ROW, Kind.MARKS, Kind.NAMED, Kind.ALL);
+    }
+
+    @Test
+    void aSecondOutsideCommitDoesNotExtendTheBound() {
+        List<Observation> written = changedOutside(
+                new Observation(Kind.BEGUN_OUTSIDE, 0, 500, 500, "t3", "3", "-", "-", "-"),
+                new Observation(Kind.COMMITTED, 0, 600, 600, "t3"));
+        assertThat(staleAt(1_400, written)).isEmpty();
+        assertThat(staleAt(1_401, written)).hasSize(4);
+    }
+
+    @Test
+    void aHibernateCommitEndsTheLagOfTheResultsThatItChanges() {
+        List<Observation> written = changedOutside(
+                new Observation(Kind.BEGUN, 0, 500, 500, "t3", "3", "c", "=", "="),
+                new Observation(Kind.COMMITTED, 0, 600, 600, "t3"));
+        assertThat(staleAt(600, written)).isEmpty();
+        assertThat(staleAt(601, written)).containsExactly(Kind.ROW, Kind.ALL);
+    }
+
+    @Test
+    void aLaggingResultMustStillBeFromOneMoment() {
+        List<Observation> written = changedOutside(
+                new Observation(Kind.BEGUN_OUTSIDE, 1, 500, 500, "t3", "2", "w", "=", "="),
+                new Observation(Kind.COMMITTED, 0, 600, 600, "t3"));
+        assertThat(verdict(written, new Observation(Kind.ALL, 0, 700, 710, "b", "x")))
+                .isEmpty();
+        assertThat(verdict(written, new Observation(Kind.ALL, 0, 700, 710, "a", "w")))
                 .hasSize(1);
     }
 

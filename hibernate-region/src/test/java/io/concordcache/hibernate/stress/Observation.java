@@ -20,6 +20,8 @@ record Observation(Kind what, long row, long from, long to, List<String> words) 
     enum Kind {
         /** A change is about to commit. Words: transaction name, the row's sequence number, content, name, marks. */
         BEGUN,
+        /** Like {@link #BEGUN}, for a change by plain SQL. */
+        BEGUN_OUTSIDE,
         /** The named transaction has committed. */
         COMMITTED,
         /** Content and name were read. */
@@ -40,6 +42,11 @@ record Observation(Kind what, long row, long from, long to, List<String> words) 
 
     Observation(Kind what, long row, long from, long to, String... words) {
         this(what, row, from, to, List.of(words));
+    }
+
+    /** Returns the word for a collection. */
+    static String text(List<String> marks) {
+        return marks.isEmpty() ? NONE : String.join("+", marks.stream().sorted().toList());
     }
 
     String line() {

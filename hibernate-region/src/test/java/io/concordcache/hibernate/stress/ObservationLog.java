@@ -7,11 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** A process's log file of observations. Lines are unbuffered, because the process may be killed at any moment. */
 final class ObservationLog {
     private final FileOutputStream file;
+    private final AtomicLong reads = new AtomicLong();
 
     ObservationLog(Path path) throws IOException {
         file = new FileOutputStream(path.toFile(), true);
@@ -29,6 +31,12 @@ final class ObservationLog {
     /** Records a read that started at {@code from} and has just finished. */
     void read(Observation.Kind what, long row, long from, String... words) {
         write(new Observation(what, row, from, System.nanoTime(), words));
+        reads.incrementAndGet();
+    }
+
+    /** Returns the number of reads since the previous call. */
+    long takeReadCount() {
+        return reads.getAndSet(0);
     }
 
     void write(Observation observation) {

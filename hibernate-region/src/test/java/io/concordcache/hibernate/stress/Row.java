@@ -8,6 +8,7 @@ import jakarta.persistence.Table;
 import jakarta.persistence.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.NaturalId;
@@ -20,6 +21,8 @@ import org.hibernate.annotations.NaturalIdCache;
 @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
 @NaturalIdCache
 class Row {
+    private static final int NAMES = 3;
+
     @Id
     long id;
 
@@ -41,9 +44,17 @@ class Row {
 
     Row(long id, String content, String name) {
         this.id = id;
-        this.version = System.nanoTime() / 1_000;
+        this.version = firstVersion();
         this.content = content;
         this.name = name;
         this.marks.add(content);
+    }
+
+    static long firstVersion() {
+        return System.nanoTime() / 1_000;
+    }
+
+    static String randomName(long id, Random random) {
+        return "name-" + id + "-" + random.nextInt(NAMES);
     }
 }

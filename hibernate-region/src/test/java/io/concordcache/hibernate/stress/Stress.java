@@ -3,6 +3,7 @@ package io.concordcache.hibernate.stress;
 import io.concordcache.hibernate.stress.FaultyStore.Canary;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -57,7 +58,7 @@ public final class Stress {
 
     /** Checks the logs of all applications, and returns one line for each read that did not match the database. */
     public static List<String> stale(List<Path> notes) {
-        return HistoryChecker.findViolations(() -> notes.stream().flatMap(ObservationLog::read), ROWS);
+        return HistoryChecker.findViolations(() -> notes.stream().flatMap(ObservationLog::read), ROWS, Duration.ZERO);
     }
 
     /** Replays one application's log. */
@@ -65,7 +66,7 @@ public final class Stress {
         try (Stream<Observation> all = ObservationLog.read(notes)) {
             all.forEach(each -> {
                 switch (each.what()) {
-                    case BEGUN -> {}
+                    case BEGUN, BEGUN_OUTSIDE -> {}
                     case COMMITTED -> reader.committed(each.to());
                     case ROW, MARKS, NAMED, ALL -> reader.read(each.to());
                     case STATISTICS ->

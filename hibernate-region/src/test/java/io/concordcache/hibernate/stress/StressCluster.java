@@ -3,6 +3,7 @@ package io.concordcache.hibernate.stress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.stress.FaultyStore.Canary;
+import io.concordcache.hibernate.stress.Observation.Kind;
 import io.concordcache.raft.cluster.Jvm;
 import io.concordcache.raft.cluster.Network;
 import io.concordcache.raft.cluster.Skew;
@@ -41,6 +42,9 @@ final class StressCluster implements AutoCloseable {
     private static final int THREADS = 3;
     private static final long PAUSE_NANOS = 200_000;
     private static final int DATABASE_HOST = COUNT + 1;
+    /** The process that runs beside the database: first the schema setup, then the outside writer. */
+    private static final int OUTSIDE = 0;
+
     private static final long START_SECONDS = 300;
     private static final long EXIT_TIMEOUT_SECONDS = 30;
     private static final int LONGEST_STOP_MILLIS = 2_500;
@@ -65,6 +69,22 @@ final class StressCluster implements AutoCloseable {
         FAILING
     }
 
+    /** How PostgreSQL continues after a time in which no application could poll for SQL changes. */
+    enum DatabaseFault {
+        /** It keeps running. */
+        BLOCKED_POLLS,
+        CLEAN_RESTART,
+        /** It exits without a checkpoint. Recovery empties unlogged tables, and so loses the pending changes. */
+        CRASH,
+        /** One of its processes is killed. It recovers as from a crash, but keeps its start time. */
+        KILLED_PROCESS
+    }
+
+    record Setup(Database database, Workload workload, Canary canary) {}
+
+    /** Recorded reads, and lookups of entities, collections and query results in the cache. */
+    record Usage(long reads, long hits, long misses) {}
+
     private record Running(Process process, PrintWriter to) {
         void end() throws InterruptedException {
             to.close();
@@ -77,6 +97,8 @@ final class StressCluster implements AutoCloseable {
 
     private final Database database;
     private final Path directory;
+    private final Path databaseDirectory;
+    private final Workload workload;
     private final Path logs;
     private final Canary canary;
     private final Random random;
@@ -87,20 +109,34 @@ final class StressCluster implements AutoCloseable {
     /** The largest clock offset so far. The replicated clock follows the fastest clock and never goes back. */
     private long mostAheadMillis;
 
-    StressCluster(Database database, Path directory, Path databaseDirectory, Path logs, Canary canary, Random random)
-            throws Exception {
-        this.database = database;
+    private Usage usage = new Usage(0, 0, 0);
+
+    StressCluster(Setup setup, Path directory, Path databaseDirectory, Random random) throws Exception {
+        this.database = setup.database;
+        this.workload = setup.workload;
+        this.canary = setup.canary;
         this.directory = directory;
-        this.logs = logs;
-        this.canary = canary;
+        this.databaseDirectory = databaseDirectory;
+        this.logs = emptyLogDirectory(database + "-" + workload + "-" + canary);
         this.random = random;
         this.agent = Skew.agent(Skew.class, directory);
         try {
             start(DATABASE_HOST, database.command(host(DATABASE_HOST), databaseDirectory));
             assertThat(awaitUp(DATABASE_HOST)).isEqualTo("up");
-            start(0, java(List.of(), "tables", url(), String.valueOf(ROWS)));
-            assertThat(awaitUp(0)).isEqualTo("up");
-            running.remove(0).end();
+            start(OUTSIDE, java(List.of(workload.option()), "tables", url(), String.valueOf(ROWS)));
+            assertThat(awaitUp(OUTSIDE)).isEqualTo("up");
+            running.remove(OUTSIDE).end();
+            if (workload == Workload.WITH_SQL) {
+                start(
+                        OUTSIDE,
+                        java(
+                                List.of(),
+                                "outside",
+                                url(),
+                                notes(OUTSIDE).toString(),
+                                String.valueOf(ROWS),
+                                String.valueOf(random.nextLong())));
+            }
             for (int i = 1; i <= COUNT; i++) {
                 startApplication(i, 0);
             }
@@ -111,6 +147,16 @@ final class StressCluster implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    private static Path emptyLogDirectory(String name) throws IOException {
+        Path logs = Files.createDirectories(Path.of("target", "stress", name).toAbsolutePath());
+        try (Stream<Path> old = Files.list(logs)) {
+            for (Path each : old.toList()) {
+                Files.delete(each);
+            }
+        }
+        return logs;
     }
 
     static List<String> java(List<String> options, String... arguments) {
@@ -130,7 +176,7 @@ final class StressCluster implements AutoCloseable {
     }
 
     private void start(int number, List<String> command) throws IOException {
-        List<String> there = new ArrayList<>(network.in(number == 0 ? DATABASE_HOST : number));
+        List<String> there = new ArrayList<>(network.in(number == OUTSIDE ? DATABASE_HOST : number));
         there.addAll(command);
         Process process = new ProcessBuilder(there)
                 .redirectError(ProcessBuilder.Redirect.appendTo(errors(number).toFile()))
@@ -155,7 +201,7 @@ final class StressCluster implements AutoCloseable {
         start(
                 number,
                 java(
-                        List.of("-javaagent:" + agent + "=" + aheadMillis),
+                        List.of("-javaagent:" + agent + "=" + aheadMillis, workload.option()),
                         "application",
                         uri,
                         url(),
@@ -201,12 +247,69 @@ final class StressCluster implements AutoCloseable {
         Objects.requireNonNull(running.get(number)).to.println(command);
     }
 
+    private String ask(int number, String command) {
+        send(number, command);
+        String answer = awaitUp(number);
+        assertThat(answer)
+                .as("the answer to '%s'; see %s", command, errors(number))
+                .startsWith("up");
+        return answer;
+    }
+
+    /** Waits until each application has another cache hit. The totals omit what a killed one did since the previous call. */
+    Usage awaitHits() {
+        for (int i = 1; i <= COUNT; i++) {
+            String[] words = ask(i, "report").split(" ");
+            usage = new Usage(
+                    usage.reads + Long.parseLong(words[1]),
+                    usage.hits + Long.parseLong(words[2]),
+                    usage.misses + Long.parseLong(words[3]));
+        }
+        return usage;
+    }
+
+    /** Lets SQL changes accumulate beyond the bound, injects the fault, and waits until the outside writer commits again. */
+    void injectDatabaseFault(DatabaseFault fault) throws Exception {
+        send(OUTSIDE, "block");
+        ask(OUTSIDE, "commit");
+        runFor(workload.maxStaleness().toMillis() + random.nextInt(LONGEST_STOP_MILLIS), Map.of());
+        switch (fault) {
+            case BLOCKED_POLLS -> {}
+            case CLEAN_RESTART -> ask(DATABASE_HOST, "INT");
+            case CRASH -> ask(DATABASE_HOST, "QUIT");
+            case KILLED_PROCESS -> killDatabaseProcess();
+        }
+        send(OUTSIDE, "unblock");
+        ask(OUTSIDE, "commit");
+    }
+
+    private void killDatabaseProcess() throws Exception {
+        String server = Files.readAllLines(databaseDirectory.resolve("data/postmaster.pid"))
+                .get(0);
+        ProcessHandle child = ProcessHandle.of(Long.parseLong(server))
+                .orElseThrow()
+                .children()
+                .findFirst()
+                .orElseThrow();
+        child.destroyForcibly();
+        child.onExit().get(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
     /** Injects faults into one or two applications for a few seconds, then heals or restarts them. */
     void injectFaults() throws Exception {
         Map<Integer, Fault> now = new TreeMap<>();
         for (int i = random.nextInt(3) == 0 ? 2 : 1; i > 0; i--) {
             now.put(1 + random.nextInt(COUNT), Fault.values()[random.nextInt(Fault.values().length)]);
         }
+        inject(now);
+    }
+
+    /** Like {@link #injectFaults}, with the given fault in one application. */
+    void injectFault(Fault fault) throws Exception {
+        inject(Map.of(1 + random.nextInt(COUNT), fault));
+    }
+
+    private void inject(Map<Integer, Fault> now) throws Exception {
         for (Map.Entry<Integer, Fault> each : now.entrySet()) {
             faults.merge(each.getValue(), 1, Integer::sum);
             begin(each.getValue(), each.getKey());
@@ -306,7 +409,7 @@ final class StressCluster implements AutoCloseable {
         for (int i = 1; i <= COUNT; i++) {
             signal(i, "STOP");
         }
-        List<String> wrong = HistoryChecker.findViolations(this::notes, ROWS);
+        List<String> wrong = HistoryChecker.findViolations(this::notes, ROWS, workload.maxStaleness());
         for (int i = 1; i <= COUNT; i++) {
             signal(i, "CONT");
         }
@@ -317,9 +420,18 @@ final class StressCluster implements AutoCloseable {
         return faults;
     }
 
-    /** Returns the observations of all applications. Call it when they are stopped. */
+    /** Returns the observations of all processes. Call it when they are stopped. */
     Stream<Observation> notes() {
-        return IntStream.rangeClosed(1, COUNT).boxed().map(this::notes).flatMap(ObservationLog::read);
+        int first = workload == Workload.WITH_SQL ? OUTSIDE : 1;
+        return IntStream.rangeClosed(first, COUNT).boxed().map(this::notes).flatMap(ObservationLog::read);
+    }
+
+    Map<Kind, Long> counts() {
+        Map<Kind, Long> counts = new TreeMap<>();
+        try (Stream<Observation> all = notes()) {
+            all.forEach(each -> counts.merge(each.what(), 1L, Long::sum));
+        }
+        return counts;
     }
 
     /** Stops the applications before the database, so that they exit cleanly. */

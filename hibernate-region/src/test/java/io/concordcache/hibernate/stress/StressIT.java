@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.hibernate.stress.FaultyStore.Canary;
 import io.concordcache.hibernate.stress.Observation.Kind;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -62,11 +61,11 @@ class StressIT {
                 applications.runFor(random.nextInt(MAX_FAULT_FREE_MILLIS), Map.of());
             }
         }
-        Map<Kind, Long> counts = counts(applications);
+        Map<Kind, Long> counts = applications.counts();
         String said = database + ", seed " + seed + ", faults " + applications.faults() + ", " + counts
                 + ", hits, misses and query hits of the surviving processes " + statistics(applications);
         System.out.println(said);
-        assertThat(HistoryChecker.findViolations(applications::notes, StressCluster.ROWS))
+        assertThat(HistoryChecker.findViolations(applications::notes, StressCluster.ROWS, Duration.ZERO))
                 .as(said + "; reproduce with -Dstress.seed=" + seed)
                 .isEmpty();
         assertThat(counts.get(Kind.COMMITTED)).as("commits").isGreaterThan(SECONDS / 2);
@@ -74,7 +73,9 @@ class StressIT {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"NONE", "NO_LAG_CHECK"})
     @Tag("long")
     void aDisabledSafeguardIsDetected(Canary canary) throws Exception {
         StressCluster applications = open(Database.H2, canary);
@@ -86,27 +87,13 @@ class StressIT {
                 wrong = applications.invalidReads();
             }
         }
-        System.out.println(canary + ": " + wrong.size() + " wrong, " + counts(applications));
+        System.out.println(canary + ": " + wrong.size() + " wrong, " + applications.counts());
         assertThat(wrong).isNotEmpty();
     }
 
     private StressCluster open(Database database, Canary canary) throws Exception {
-        Path logs = Path.of("target", "stress", database + "-" + canary).toAbsolutePath();
-        Files.createDirectories(logs);
-        try (Stream<Path> old = Files.list(logs)) {
-            for (Path each : old.toList()) {
-                Files.delete(each);
-            }
-        }
-        return new StressCluster(database, directory, databaseDirectory, logs, canary, random);
-    }
-
-    private static Map<Kind, Long> counts(StressCluster applications) {
-        Map<Kind, Long> counts = new TreeMap<>();
-        try (Stream<Observation> all = applications.notes()) {
-            all.forEach(each -> counts.merge(each.what(), 1L, Long::sum));
-        }
-        return counts;
+        return new StressCluster(
+                new StressCluster.Setup(database, Workload.HIBERNATE, canary), directory, databaseDirectory, random);
     }
 
     private static List<Long> statistics(StressCluster applications) throws IOException {

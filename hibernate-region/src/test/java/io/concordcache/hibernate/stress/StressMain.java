@@ -1,5 +1,9 @@
 package io.concordcache.hibernate.stress;
 
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.hibernate.stress.Observation.Kind;
 import io.concordcache.raft.cluster.Skew;
 import io.concordcache.raft.config.SettingsLoader;
@@ -9,23 +13,34 @@ import io.concordcache.raft.store.StartException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.reflect.Field;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.h2.tools.Server;
 import org.hibernate.SessionFactory;
 import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.stat.Statistics;
 
 /**
- * Entry point of the stress processes: the database, the schema setup, or an application. Lines on standard input
- * switch faults on and off; the process exits when the input closes.
+ * Entry point of the stress processes: the database, the schema setup, the outside writer, or an application. Lines on
+ * standard input switch faults on and off; the process exits when the input closes.
  */
 final class StressMain {
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
 
     private StressMain() {}
 
@@ -35,9 +50,15 @@ final class StressMain {
                 Server.createTcpServer("-tcpPort", args[1], "-tcpAllowOthers", "-ifNotExists")
                         .start();
                 System.out.println("up");
-                readCommands();
+                readCommands(Map.of());
             }
             case "tables" -> tables(args[1], Integer.parseInt(args[2]));
+            case "outside" ->
+                outsideWriter(new OutsideWriter(
+                        args[1],
+                        new ObservationLog(Path.of(args[2])),
+                        Integer.parseInt(args[3]),
+                        new Random(Long.parseLong(args[4]))));
             default ->
                 application(
                         URI.create(args[1]),
@@ -65,10 +86,23 @@ final class StressMain {
                 .buildSessionFactory();
     }
 
-    private static void tables(String url, int rows) {
-        try (SessionFactory factory = open(database(url)
-                .applySetting("hibernate.hbm2ddl.auto", "create")
-                .applySetting("hibernate.cache.use_second_level_cache", "false"))) {
+    private static StandardServiceRegistryBuilder cachedDatabase(String url, CacheStore store) {
+        return database(url)
+                .applySetting("hibernate.generate_statistics", "true")
+                .applySetting("hibernate.cache.use_query_cache", "true")
+                .applySetting("hibernate.cache.region.factory_class", "concord")
+                .applySetting("hibernate.cache.concord.store", store)
+                .applySetting("hibernate.cache.concord.lock-timeout", "5s")
+                .applySettings(Workload.ofThisProcess().settings());
+    }
+
+    private static void tables(String url, int rows) throws SQLException {
+        boolean hasTriggers = Workload.ofThisProcess() == Workload.WITH_SQL;
+        // Only a session factory with the cache installs triggers.
+        StandardServiceRegistryBuilder registry = hasTriggers
+                ? cachedDatabase(url, open(URI.create("concord:local")))
+                : database(url).applySetting("hibernate.cache.use_second_level_cache", "false");
+        try (SessionFactory factory = open(registry.applySetting("hibernate.hbm2ddl.auto", "create"))) {
             factory.inTransaction(session -> {
                 session.createNativeMutationQuery(
                                 "create table stress_number (id bigint primary key, number bigint not null)")
@@ -78,6 +112,13 @@ final class StressMain {
                             .executeUpdate();
                 }
             });
+        }
+        if (hasTriggers) {
+            // This process's cursor would keep the applications from purging the change table.
+            try (Connection connection = DriverManager.getConnection(url);
+                    Statement statement = connection.createStatement()) {
+                statement.execute("delete from concord_change_cursor");
+            }
         }
         System.out.println("up");
     }
@@ -91,26 +132,17 @@ final class StressMain {
             long seed,
             int threads,
             long pauseNanos)
-            throws IOException {
-        SessionFactory factory = open(database(database)
-                .applySetting("hibernate.generate_statistics", "true")
-                .applySetting("hibernate.cache.use_query_cache", "true")
-                .applySetting("hibernate.cache.region.factory_class", "concord")
-                .applySetting("hibernate.cache.concord.store", FaultyStore.on(open(store), canary))
-                .applySetting("hibernate.cache.concord.lock-timeout", "5s"));
-        Thread.setDefaultUncaughtExceptionHandler((thread, e) -> {
-            e.printStackTrace();
-            Runtime.getRuntime().halt(1);
-        });
+            throws IOException, ReflectiveOperationException {
+        SessionFactory factory = open(cachedDatabase(database, FaultyStore.on(open(store), canary)));
+        if (canary == FaultyStore.Canary.NO_LAG_CHECK) {
+            disableLagCheck(factory);
+        }
         System.out.println("up " + System.currentTimeMillis());
         for (int i = 0; i < threads; i++) {
-            Thread thread = new Thread(
-                    new StressWorker(factory, notes, rows, new Random(seed + i), pauseNanos), "application-" + i);
-            thread.setDaemon(true);
-            thread.start();
+            start(new StressWorker(factory, notes, rows, new Random(seed + i), pauseNanos), "application-" + i);
         }
-        readCommands();
         Statistics seen = factory.getStatistics();
+        readCommands(Map.of("report", () -> report(seen, notes)));
         notes.read(
                 Kind.STATISTICS,
                 0,
@@ -118,6 +150,47 @@ final class StressMain {
                 String.valueOf(seen.getSecondLevelCacheHitCount()),
                 String.valueOf(seen.getSecondLevelCacheMissCount()),
                 String.valueOf(seen.getQueryCacheHitCount()));
+    }
+
+    private static void disableLagCheck(SessionFactory factory) throws ReflectiveOperationException {
+        BaseRegion region = (BaseRegion)
+                factory.unwrap(SessionFactoryImplementor.class).getCache().getRegion(Row.class.getName());
+        Field bound = FreshnessGate.class.getDeclaredField("maxStalenessNanos");
+        bound.setAccessible(true);
+        bound.setLong(region.context().freshness(), Long.MAX_VALUE);
+    }
+
+    /** Waits for a cache hit, then prints the reads, hits and misses since the previous report. */
+    private static void report(Statistics seen, ObservationLog notes) {
+        awaitIncrease("cache hits", seen::getSecondLevelCacheHitCount);
+        long hits = seen.getSecondLevelCacheHitCount() + seen.getQueryCacheHitCount();
+        long misses = seen.getSecondLevelCacheMissCount() + seen.getQueryCacheMissCount();
+        seen.clear();
+        System.out.println("up " + notes.takeReadCount() + " " + hits + " " + misses);
+    }
+
+    private static void outsideWriter(OutsideWriter writer) throws IOException {
+        start(writer, "outside-writer");
+        readCommands(Map.of("block", writer::blockPolls, "unblock", writer::unblockPolls, "commit", () -> {
+            awaitIncrease("outside commits", writer::commits);
+            System.out.println("up");
+        }));
+    }
+
+    private static void awaitIncrease(String what, LongSupplier count) {
+        long before = count.getAsLong();
+        await(what).dontCatchUncaughtExceptions().atMost(RECOVERY_TIMEOUT).until(() -> count.getAsLong() > before);
+    }
+
+    /** Starts a daemon thread. From then on, an uncaught exception in any thread ends the process. */
+    private static void start(Runnable work, String name) {
+        Thread.setDefaultUncaughtExceptionHandler((failed, e) -> {
+            e.printStackTrace();
+            Runtime.getRuntime().halt(1);
+        });
+        Thread thread = new Thread(work, name);
+        thread.setDaemon(true);
+        thread.start();
     }
 
     /**
@@ -143,7 +216,7 @@ final class StressMain {
         }
     }
 
-    private static void readCommands() throws IOException {
+    private static void readCommands(Map<String, Runnable> ofThisRole) throws IOException {
         try (BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 String[] words = line.split(" ");
@@ -151,7 +224,8 @@ final class StressMain {
                     case "clock" -> Skew.set(Long.parseLong(words[1]));
                     case "failing" -> FaultyStore.setFailing(Integer.parseInt(words[1]));
                     case "die" -> WriteAttempt.DEATH.set(WriteAttempt.Point.valueOf(words[1]));
-                    default -> throw new IllegalArgumentException(line);
+                    default ->
+                        Objects.requireNonNull(ofThisRole.get(line), line).run();
                 }
             }
         }

@@ -23,19 +23,19 @@ import org.hibernate.Transaction;
 import org.hibernate.query.MutationQuery;
 import org.hibernate.query.NativeQuery;
 import org.hibernate.query.SelectionQuery;
+import org.hibernate.resource.transaction.spi.TransactionStatus;
 
 /** An application thread that reads and writes at random and records what it observes. */
 final class StressWorker implements Runnable {
-    private static final int NAMES = 3;
     private static final int MARKS = 4;
-    /** Divides the nanosecond clock into periods of about a second; every third period is a write burst. */
-    private static final int BURST_SHIFT = 30;
+    private static final int WATCH_READS = 50;
 
     private final SessionFactory factory;
     private final ObservationLog notes;
     private final int rows;
     private final Random random;
     private final long pauseNanos;
+    private final Workload workload = Workload.ofThisProcess();
 
     /** Creates a worker that pauses for at most {@code pauseNanos} between steps. */
     StressWorker(SessionFactory factory, ObservationLog notes, int rows, Random random, long pauseNanos) {
@@ -59,9 +59,10 @@ final class StressWorker implements Runnable {
     }
 
     private void step(long row) {
-        // Writes come in bursts, so that the cache fills between them.
-        boolean isBurst = (System.nanoTime() >> BURST_SHIFT) % 3 == 0;
-        int which = random.nextInt(isBurst ? 1_000 : 6_000);
+        boolean isBurst = Workload.isBurst();
+        // A write would remove an entry that plain SQL left stale before that entry exceeds the bound.
+        boolean onlyReads = workload == Workload.WITH_SQL && !isBurst;
+        int which = onlyReads ? Integer.MAX_VALUE : random.nextInt(isBurst ? 1_000 : 6_000);
         if (which < 40) {
             inTransaction(factory.openSession(), (session, attempt) -> change(session, attempt, row));
         } else if (which < 52) {
@@ -72,6 +73,8 @@ final class StressWorker implements Runnable {
             inTransaction(factory.openStatelessSession(), (session, attempt) -> bulk(session, attempt, row));
         } else if (which < 60) {
             evict(row);
+        } else if (onlyReads && random.nextInt(3) == 0) {
+            watch(row);
         } else if (random.nextInt(12) == 0) {
             try (StatelessSession session = factory.openStatelessSession()) {
                 if (random.nextInt(4) == 0) {
@@ -114,6 +117,19 @@ final class StressWorker implements Runnable {
         }
     }
 
+    /** Reads a row and its collection in quick succession, to probe the end of an entry's life. */
+    private void watch(long row) {
+        for (int i = 0; i < WATCH_READS; i++) {
+            try (Session session = factory.openSession()) {
+                Row found = find(session, row);
+                if (found == null) {
+                    return;
+                }
+                marks(found);
+            }
+        }
+    }
+
     private void recordRead(long row, Row found, long from) {
         if (found == null) {
             notes.read(Kind.ROW, row, from, Observation.NONE, Observation.NONE);
@@ -125,6 +141,10 @@ final class StressWorker implements Runnable {
     private Row find(Session session, long row) {
         long from = System.nanoTime();
         Row found = session.find(Row.class, row);
+        if (found == null && session.getTransaction().getStatus() == TransactionStatus.MARKED_ROLLBACK) {
+            // With or without a cache, Hibernate's find returns null if a transaction loses its connection.
+            throw new PersistenceException("the read failed");
+        }
         recordRead(row, found, from);
         return found;
     }
@@ -136,18 +156,12 @@ final class StressWorker implements Runnable {
         return found;
     }
 
-    private static String text(List<String> marks) {
-        return marks.isEmpty()
-                ? Observation.NONE
-                : String.join("+", marks.stream().sorted().toList());
-    }
-
     private void marks(Row found) {
         marks(found, System.nanoTime());
     }
 
     private void marks(Row found, long from) {
-        String marks = text(found.marks);
+        String marks = Observation.text(found.marks);
         notes.read(Kind.MARKS, found.id, from, marks);
     }
 
@@ -175,7 +189,7 @@ final class StressWorker implements Runnable {
     }
 
     private String name(long row) {
-        return "name-" + row + "-" + random.nextInt(NAMES);
+        return Row.randomName(row, random);
     }
 
     @SuppressWarnings("deprecation") // the replacement from Hibernate 7.3 is not in 6.6
@@ -248,7 +262,11 @@ final class StressWorker implements Runnable {
                 if (random.nextInt(20) == 0) {
                     violateConstraint(session);
                 }
-                attempt.takeSequenceNumbers(session);
+                if (workload == Workload.WITH_SQL) {
+                    session.doWork(connection -> attempt.takeSequenceNumbersAndStates(connection, Kind.BEGUN));
+                } else {
+                    session.doWork(attempt::takeSequenceNumbers);
+                }
                 transaction.commit();
             } finally {
                 if (transaction.getStatus().canRollback()) {
@@ -340,7 +358,7 @@ final class StressWorker implements Runnable {
         if (now == null) {
             attempt.changed(row, Observation.NONE, Observation.NONE, Observation.NONE);
         } else {
-            attempt.changed(row, now.content, now.name, withMarks ? text(now.marks) : Observation.SAME);
+            attempt.changed(row, now.content, now.name, withMarks ? Observation.text(now.marks) : Observation.SAME);
         }
     }
 

@@ -3,16 +3,17 @@ package io.concordcache.hibernate.stress;
 import io.concordcache.hibernate.stress.Observation.Kind;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.hibernate.SharedSessionContract;
 
 /**
  * A writing transaction. It records the new row states before the commit, and the commit afterwards. On either side of
@@ -55,31 +56,71 @@ final class WriteAttempt implements Synchronization {
         states.put(row, new String[] {content, rowName, marks});
     }
 
+    /** Records a row change whose result {@link #takeSequenceNumbersAndStates} will read. */
+    void changed(long row) {
+        changed(row, Observation.SAME, Observation.SAME, Observation.SAME);
+    }
+
     /**
      * Takes the next sequence number of each changed row. Call it after all changes; the numbers stay locked until the
      * transaction completes.
      */
-    void takeSequenceNumbers(SharedSessionContract session) {
-        Map<Long, Long> numbers = new TreeMap<>();
-        session.doWork(connection -> {
-            for (long row : states.keySet()) {
-                try (PreparedStatement take = connection.prepareStatement(
-                                "update stress_number set number = number + 1 where id = ?");
-                        PreparedStatement look =
-                                connection.prepareStatement("select number from stress_number where id = ?")) {
-                    take.setLong(1, row);
-                    take.executeUpdate();
-                    look.setLong(1, row);
-                    numbers.put(row, takeSequenceNumbers(look));
-                }
-            }
-        });
-        long now = System.nanoTime();
-        states.forEach((row, state) -> notes.write(new Observation(
-                Kind.BEGUN, row, now, now, name, numbers.get(row).toString(), state[0], state[1], state[2])));
+    void takeSequenceNumbers(Connection connection) throws SQLException {
+        Map<Long, Long> numbers = lockNumbers(connection);
+        recordStates(Kind.BEGUN, numbers, System.nanoTime());
     }
 
-    private static long takeSequenceNumbers(PreparedStatement look) throws SQLException {
+    /**
+     * Like {@link #takeSequenceNumbers(Connection)}, but records the states that the database has. Beside an outside
+     * writer, a session's collections may lag.
+     */
+    void takeSequenceNumbersAndStates(Connection connection, Kind kind) throws SQLException {
+        Map<Long, Long> numbers = lockNumbers(connection);
+        // The queries below prove that no database restart had released the locks by this time.
+        long lockedNanos = System.nanoTime();
+        for (long row : numbers.keySet()) {
+            readState(connection, row);
+        }
+        recordStates(kind, numbers, lockedNanos);
+    }
+
+    private void readState(Connection connection, long row) throws SQLException {
+        try (PreparedStatement look = connection.prepareStatement(
+                "select content, name, array(select marks from Row_marks where Row_id = id) from stress_row where id = ?")) {
+            look.setLong(1, row);
+            try (ResultSet result = look.executeQuery()) {
+                if (result.next()) {
+                    List<String> marks = List.of((String[]) result.getArray(3).getArray());
+                    changed(row, result.getString(1), result.getString(2), Observation.text(marks));
+                } else {
+                    changed(row, Observation.NONE, Observation.NONE, Observation.NONE);
+                }
+            }
+        }
+    }
+
+    private void recordStates(Kind kind, Map<Long, Long> numbers, long atNanos) {
+        states.forEach((row, state) -> notes.write(new Observation(
+                kind, row, atNanos, atNanos, name, numbers.get(row).toString(), state[0], state[1], state[2])));
+    }
+
+    private Map<Long, Long> lockNumbers(Connection connection) throws SQLException {
+        Map<Long, Long> numbers = new TreeMap<>();
+        for (long row : states.keySet()) {
+            try (PreparedStatement take =
+                            connection.prepareStatement("update stress_number set number = number + 1 where id = ?");
+                    PreparedStatement look =
+                            connection.prepareStatement("select number from stress_number where id = ?")) {
+                take.setLong(1, row);
+                take.executeUpdate();
+                look.setLong(1, row);
+                numbers.put(row, number(look));
+            }
+        }
+        return numbers;
+    }
+
+    private static long number(PreparedStatement look) throws SQLException {
         try (ResultSet result = look.executeQuery()) {
             result.next();
             return result.getLong(1);
