@@ -17,7 +17,6 @@
     <dependency>
       <groupId>io.concordcache</groupId>
       <artifactId>concord-hibernate-region</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.hibernate.orm</groupId>

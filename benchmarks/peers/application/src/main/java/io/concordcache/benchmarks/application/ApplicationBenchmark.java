@@ -5,6 +5,7 @@ import io.concordcache.benchmarks.Chart;
 import io.concordcache.benchmarks.FigureTable;
 import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.JarVersions;
+import io.concordcache.benchmarks.application.SqlChangeComparison.Side;
 import io.concordcache.benchmarks.application.shop.Column;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ public final class ApplicationBenchmark implements Callable<Integer> {
             names = "--columns",
             split = ",",
             paramLabel = "NAME",
-            description = "any of ${COMPLETION-CANDIDATES} (all); ratios need none")
+            description = "any of ${COMPLETION-CANDIDATES} (all but watching); ratios need none")
     private List<Column> columns = new ArrayList<>();
 
     @Option(
@@ -60,6 +61,12 @@ public final class ApplicationBenchmark implements Callable<Integer> {
             paramLabel = "NAME",
             description = "any of warm, slow, stale, transactions, cold, restart (all)")
     private List<Phase> phases = new ArrayList<>();
+
+    @Option(
+            names = "--sql-changes",
+            description =
+                    "compare clients with and without sql-changes=all, in place of the columns and phases; takes about 6 minutes")
+    private boolean sqlChanges;
 
     @Option(names = "--smoke", description = "send only a few requests; the latencies mean nothing")
     private boolean smoke;
@@ -100,7 +107,7 @@ public final class ApplicationBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Set<Column> chosen = columns.isEmpty() ? EnumSet.allOf(Column.class) : EnumSet.copyOf(columns);
+        Set<Column> chosen = chosenColumns();
         List<String> compiler = c2
                 ? List.of()
                 : List.of(
@@ -111,15 +118,18 @@ public final class ApplicationBenchmark implements Callable<Integer> {
         try (Testbed testbed = new Testbed(compiler, logs)) {
             Runtime.getRuntime().addShutdownHook(new Thread(testbed::close));
             String postgreSql = testbed.startDatabase(chosen);
+            List<Deployment> deployments = chosen.stream()
+                    .map(column -> new Deployment(testbed, column))
+                    .toList();
             Measurements measurements = new Measurements();
-            try {
-                measure(
-                        chosen.stream()
-                                .map(column -> new Deployment(testbed, column))
-                                .toList(),
-                        measurements);
-            } finally {
-                write(new Report(measurements, chosen), postgreSql);
+            if (sqlChanges) {
+                write("sql-changes", measureSqlChanges(deployments, measurements), postgreSql);
+            } else {
+                try {
+                    measure(deployments, measurements);
+                } finally {
+                    write(new Report(measurements, chosen), postgreSql);
+                }
             }
         } catch (BenchmarkFailedException | ExecutionException e) {
             System.err.println("benchmarks/run: " + e.getMessage() + "; the logs are in " + logs);
@@ -129,14 +139,37 @@ public final class ApplicationBenchmark implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
-    private void measure(List<Deployment> deployments, Measurements measurements) throws Exception {
+    private Set<Column> chosenColumns() {
+        if (sqlChanges) {
+            return EnumSet.of(Column.CLIENT, Column.WATCHING);
+        }
+        return columns.isEmpty() ? EnumSet.complementOf(EnumSet.of(Column.WATCHING)) : EnumSet.copyOf(columns);
+    }
+
+    private Phases start(List<Deployment> deployments, Phases.Size size, Measurements measurements) throws Exception {
         for (Deployment deployment : deployments) {
             progress("starting " + deployment.column());
             deployment.start();
         }
-        Phases runner = new Phases(deployments, smoke ? Phases.Size.SMOKE : Phases.Size.FULL, measurements);
+        Phases runner = new Phases(deployments, size, measurements);
         progress("warming up");
         runner.warmUp(warmUp);
+        return runner;
+    }
+
+    private List<Figure> measureSqlChanges(List<Deployment> deployments, Measurements measurements) throws Exception {
+        Phases.Size size = smoke ? Phases.Size.SMOKE : Phases.Size.SQL_CHANGES;
+        start(deployments, size, measurements).warm();
+        progress("comparing");
+        try (SqlWriter off = new SqlWriter(Column.CLIENT);
+                SqlWriter on = new SqlWriter(Column.WATCHING)) {
+            return new SqlChangeComparison(new Side(deployments.get(0), off), new Side(deployments.get(1), on), size)
+                    .measure(measurements);
+        }
+    }
+
+    private void measure(List<Deployment> deployments, Measurements measurements) throws Exception {
+        Phases runner = start(deployments, smoke ? Phases.Size.SMOKE : Phases.Size.FULL, measurements);
         for (Phase phase : phases.isEmpty() ? EnumSet.allOf(Phase.class) : EnumSet.copyOf(phases)) {
             progress(phase.name().toLowerCase(Locale.ROOT));
             switch (phase) {
@@ -152,15 +185,18 @@ public final class ApplicationBenchmark implements Callable<Integer> {
 
     private void write(Report report, String postgreSql) throws IOException {
         for (Map.Entry<String, List<Figure>> figures : report.tables().entrySet()) {
-            FigureTable table =
-                    FigureTable.now(command, configurations(figures.getValue(), postgreSql), figures.getValue());
-            Files.writeString(out.resolve(figures.getKey() + ".tsv"), table.toText());
-            System.out.println(table.toMarkdown());
+            write(figures.getKey(), figures.getValue(), postgreSql);
         }
         Chart chart = report.chart();
         if (chart.hasData()) {
             Files.writeString(out.resolve("application.svg"), chart.toSvg());
         }
+    }
+
+    private void write(String name, List<Figure> figures, String postgreSql) throws IOException {
+        FigureTable table = FigureTable.now(command, configurations(figures, postgreSql), figures);
+        Files.writeString(out.resolve(name + ".tsv"), table.toText());
+        System.out.println(table.toMarkdown());
     }
 
     private static List<String> configurations(List<Figure> figures, String postgreSql) {

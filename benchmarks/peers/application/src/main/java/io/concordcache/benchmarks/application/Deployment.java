@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /** The instances and servers of one column, behind a load balancer that checks each page for stale values. Thread-safe. */
 final class Deployment {
     private static final long BETWEEN_RESTARTS_MILLIS = 2000;
+    private static final long BETWEEN_REPEATS_MILLIS = 5;
 
     private final Testbed testbed;
     private final Column column;
@@ -47,7 +49,7 @@ final class Deployment {
         for (int number : column.servers()) {
             servers.put(number, testbed.startServer(column, number));
         }
-        if (column == Column.CLIENT) {
+        if (column != Column.MEMBER) {
             awaitReady(servers);
         }
         for (int number = 0; number < column.instances(); number++) {
@@ -56,6 +58,10 @@ final class Deployment {
         awaitReady(serving);
         if (column == Column.MEMBER) {
             awaitReady(servers);
+        }
+        if (column == Column.WATCHING) {
+            command(0, ShopMain.INSTALL_TRIGGERS);
+            awaitCached(new Request(Action.DETAIL, 0));
         }
     }
 
@@ -90,6 +96,29 @@ final class Deployment {
             response.values().forEach(value -> replacedNanos.putIfAbsent(value, System.nanoTime()));
         }
         return new Samples.Sample(request.action(), response, isStale);
+    }
+
+    /** Repeats a request until each instance has served it without SQL. */
+    void awaitCached(Request request) throws BenchmarkFailedException, InterruptedException {
+        for (int number = 0; number < column.instances(); number++) {
+            await(number, request, response -> response.statements() == 0);
+        }
+    }
+
+    /** Repeats a request until its response meets a condition. */
+    Response await(int instance, Request request, Predicate<Response> condition)
+            throws BenchmarkFailedException, InterruptedException {
+        long began = System.nanoTime();
+        while (true) {
+            Response response = send(instance, request).response();
+            if (response.failed() || System.nanoTime() - began > Testbed.TIMEOUT.toNanos()) {
+                throw new BenchmarkFailedException(column + " answered " + request + " with " + response);
+            }
+            if (condition.test(response)) {
+                return response;
+            }
+            Thread.sleep(BETWEEN_REPEATS_MILLIS);
+        }
     }
 
     /** Sends one of the commands of {@link ShopMain}. */

@@ -1,5 +1,6 @@
 package io.concordcache.benchmarks.application.shop;
 
+import io.concordcache.benchmarks.member.NodeAssignment;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
@@ -12,6 +13,8 @@ public enum Column {
     /** Both instances are members, and a server is the third voter. */
     MEMBER("Concord member"),
     CLIENT("Concord client"),
+    /** Like {@link #CLIENT}, with {@code sql-changes=all}. Runs only on request. */
+    WATCHING("Concord client, SQL changes"),
     EHCACHE("Ehcache"),
     HAZELCAST("Hazelcast"),
     REDISSON("Redisson");
@@ -38,7 +41,7 @@ public enum Column {
     public List<Integer> servers() {
         return switch (this) {
             case MEMBER -> List.of(2);
-            case CLIENT -> List.of(0, 1, 2);
+            case CLIENT, WATCHING -> List.of(0, 1, 2);
             case NONE, SINGLE, EHCACHE, HAZELCAST, REDISSON -> List.of();
         };
     }
@@ -53,6 +56,10 @@ public enum Column {
 
     public String database() {
         return "shop_" + this;
+    }
+
+    public String jdbcUrl() {
+        return "jdbc:postgresql://" + NodeAssignment.HOST + "/" + database() + "?user=shop";
     }
 
     @Override

@@ -1,12 +1,14 @@
 package io.concordcache.benchmarks.application.shop;
 
 import io.concordcache.benchmarks.member.NodeAssignment;
+import io.concordcache.hibernate.SqlChanges;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.sql.Statement;
 import java.util.List;
 import java.util.stream.Stream;
 import org.hibernate.SessionEventListener;
@@ -18,6 +20,7 @@ import org.hibernate.cfg.Configuration;
 public final class ShopMain {
     public static final String EVICT_ALL = "evict-all";
     public static final String EVICT_PARTS = "evict-parts";
+    public static final String INSTALL_TRIGGERS = "install-triggers";
     public static final String SHUT_DOWN = "shut-down";
 
     private ShopMain() {}
@@ -35,6 +38,7 @@ public final class ShopMain {
                 switch (line) {
                     case EVICT_ALL -> factory.getCache().evictAllRegions();
                     case EVICT_PARTS -> factory.getCache().evictEntityData(Part.class);
+                    case INSTALL_TRIGGERS -> installTriggers(factory);
                     case SHUT_DOWN -> factory.close();
                     default -> answer = serve(factory, Request.of(line)).toLine();
                 }
@@ -49,11 +53,12 @@ public final class ShopMain {
 
     private static SessionFactory open(Column column, NodeAssignment node) throws IOException {
         Configuration configuration = new Configuration()
-                .setProperty(
-                        "hibernate.connection.url",
-                        "jdbc:postgresql://" + NodeAssignment.HOST + "/" + column.database() + "?user=shop")
+                .setProperty("hibernate.connection.url", column.jdbcUrl())
                 .setProperty("hibernate.cache.use_query_cache", "true");
         configuration.getProperties().putAll(CacheSettings.of(column, node));
+        if (column == Column.WATCHING) {
+            configuration.setProperty("hibernate.cache.concord.sql-changes", "all");
+        }
         Stream.of(
                         Category.class,
                         Brand.class,
@@ -66,6 +71,14 @@ public final class ShopMain {
                         Part.class)
                 .forEach(configuration::addAnnotatedClass);
         return configuration.buildSessionFactory();
+    }
+
+    private static void installTriggers(SessionFactory factory) {
+        factory.inTransaction(session -> session.doWork(connection -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(SqlChanges.of(factory).installScript());
+            }
+        }));
     }
 
     private static Response serve(SessionFactory factory, Request request) {
