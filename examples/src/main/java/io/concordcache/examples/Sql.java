@@ -21,7 +21,7 @@ public final class Sql {
     private static final String USAGE = """
             Usage: examples/run sql ['jdbc:postgresql://HOST/DATABASE?user=NAME&password=SECRET']
 
-            Needs PostgreSQL 13 or newer. Without a URL, starts a temporary server on loopback.
+            Needs PostgreSQL 14 or newer. Without a URL, starts a temporary server on loopback.
             With a URL, creates a schema in that database, and drops it at the end.""";
 
     private final PrintStream out;

@@ -38,8 +38,8 @@ public final class SqlChanges {
 
     /**
      * Blocks until all changes that were committed before this call are visible in every application that watches their tables. Call it after the
-     * commit. It usually takes one poll. While a node, the store or a trigger has a fault, it takes {@code max-staleness}, and up to 70 seconds more if the
-     * database does not respond.
+     * commit. It usually takes one poll. While a node, the store or a trigger has a fault, it takes the largest {@code max-staleness} of those
+     * applications, and never longer.
      *
      * @throws IllegalStateException if the factory is closed
      * @throws org.hibernate.cache.CacheException if the thread is interrupted

@@ -39,8 +39,7 @@ public final class ChangePoller implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
-    /** Exceeds the largest bound that another application can have. */
-    private static final int AWAIT_TIMEOUT_SECONDS = 70;
+    private static final String PERMISSION_DENIED = "42501";
 
     private final RegionContext context;
     private final StoreConnection store;
@@ -58,8 +57,10 @@ public final class ChangePoller implements AutoCloseable {
     private volatile @Nullable String failure;
     private volatile long polledAtNanos = System.nanoTime();
     private volatile long backlog;
+    private volatile Duration largestBound;
 
     // Confined to the timer's thread.
+    private String inspectedSnapshot = "";
     private long nextPurgeNanos = System.nanoTime();
 
     public ChangePoller(RegionContext context, List<WatchedTable> tables) {
@@ -67,6 +68,7 @@ public final class ChangePoller implements AutoCloseable {
         this.tables = tables;
         store = context.store();
         maxStaleness = context.settings().sqlChanges().maxStaleness();
+        largestBound = maxStaleness;
         ddl = new PostgresqlDdl(
                 context.sessionFactory().getSqlStringGenerationContext().getDefaultSchema());
         catalog = new PostgresqlCatalog(ddl, tables);
@@ -121,16 +123,18 @@ public final class ChangePoller implements AutoCloseable {
 
     /** Waits until no node serves state from before this call. If that cannot be confirmed, the bound guarantees it once it has elapsed. */
     public void awaitVisible() {
-        long deadline = System.nanoTime() + maxStaleness.toNanos();
+        long began = System.nanoTime();
         boolean isPolled = pollNow(maxStaleness);
-        FutureTask<Boolean> others =
-                new FutureTask<>(() -> Statements.run(context.sessionFactory(), AWAIT_TIMEOUT_SECONDS, connection -> {
-                    changeTable.awaitCursors(connection);
-                    return true;
-                }));
-        // On this thread, the pool might return the connection of the caller's transaction.
-        DaemonThreads.named("concord-hibernate-await").newThread(others).start();
-        if (!succeeds(others, Duration.ofSeconds(AWAIT_TIMEOUT_SECONDS)) || !isPolled) {
+        long deadline = began + largestBound.toNanos();
+        FutureTask<Boolean> others = new FutureTask<>(() -> inDatabase(connection -> {
+            changeTable.awaitCursors(connection);
+            return true;
+        }));
+        if (isPolled) {
+            // On this thread, the pool might return the connection of the caller's transaction.
+            DaemonThreads.named("concord-hibernate-await").newThread(others).start();
+        }
+        if (!isPolled || !succeeds(others, Duration.ofNanos(deadline - System.nanoTime()))) {
             var unused = succeeds(new CompletableFuture<>(), Duration.ofNanos(deadline - System.nanoTime()));
         }
     }
@@ -166,11 +170,14 @@ public final class ChangePoller implements AutoCloseable {
         } catch (SQLException | RuntimeException e) {
             if (failure == null && !timer.isShutdown()) {
                 LOG.warn(
-                        "Polling for changes by plain SQL failed; retrying, and reading the watched tables from the database meanwhile: {}",
-                        e.toString());
+                        "Polling for changes by plain SQL failed; retrying, and reading the watched tables from the database meanwhile: {}{}",
+                        e.toString(),
+                        e instanceof SQLException sql && PERMISSION_DENIED.equals(sql.getSQLState())
+                                ? ". Grant the application select, insert, update and delete on concord_change and concord_change_cursor"
+                                : "");
                 LOG.debug("Polling for changes by plain SQL failed", e);
             }
-            failure = e.toString().replaceAll("\\s+", " ");
+            failure = e.getClass().getSimpleName() + "; see the log"; // health is not authenticated
         }
     }
 
@@ -179,8 +186,11 @@ public final class ChangePoller implements AutoCloseable {
         PostgresqlChangeTable.Pending pending =
                 inDatabase(connection -> changeTable.read(connection, cursor, maxStaleness));
         backlog = pending.rows();
+        largestBound = pending.cursor().largestBound();
         // After the read, so that it shows any fault that has kept a change out of the pending ones.
-        Installation found = inspect();
+        Installation known = installation;
+        Installation found = known != null && pending.snapshot().equals(inspectedSnapshot) ? known : inspect();
+        inspectedSnapshot = pending.snapshot();
         List<String> versions = found.versions();
         List<String> applied = pending.cursor().versions();
         List<RowChange> changes = new ArrayList<>(pending.changes());
@@ -207,7 +217,7 @@ public final class ChangePoller implements AutoCloseable {
     }
 
     private <T> T inDatabase(Connections.Work<T> work) throws SQLException {
-        return Statements.run(context.sessionFactory(), 2 * Statements.TIMEOUT_SECONDS, work);
+        return Statements.run(context.sessionFactory(), work);
     }
 
     private Installation inspect() throws SQLException {
@@ -279,7 +289,7 @@ public final class ChangePoller implements AutoCloseable {
         String failed = failure;
         Installation known = installation;
         if (failed != null || known == null) {
-            return "the change table cannot be polled: "
+            return "changes cannot be read or invalidated: "
                     + Objects.toString(failed, "the database has not responded yet");
         }
         String fault = known.fault();

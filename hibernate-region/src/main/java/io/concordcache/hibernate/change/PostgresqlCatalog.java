@@ -24,21 +24,23 @@ final class PostgresqlCatalog {
 
     /** Ignores white space, which migration tools and editors change. */
     private static final String SHARED = """
-        select p.xmin || '/' || p.oid || '/' || c.relfilenode
+        select concat_ws('/', p.xmin, p.oid, c.relfilenode, (select sum(xmin::text::bigint) from pg_enum))
         from pg_proc p, pg_class c join pg_namespace n on n.oid = c.relnamespace
         where p.oid = to_regproc(?) and c.oid = to_regclass(?) and to_regclass(?) is not null and to_regproc(?) is not null
           and translate(p.prosrc, E' \\t\\r\\n', '') = translate(format(?, n.nspname), E' \\t\\r\\n', '')
         """;
 
     /**
-     * One row for each table and partition. A trigger's {@code xmin} shows that it was disabled for a while, and the file number that the table was
+     * One row for each table and partition. A trigger's {@code xmin} shows that it was disabled for a while, that of a column or view that it was redefined, and the file number that the table was
      * rewritten, replaced or truncated. The type 29 is "after insert, update or delete, for each row", and 32 "after truncate".
      */
     private static final String TRIGGERS = """
         with recursive tree(n, oid, is_root) as (
           select n, to_regclass(name)::oid, true from unnest(?::text[]) with ordinality as watched(name, n)
           union all select n, inhrelid, false from tree join pg_inherits on inhparent = tree.oid)
-        select n, is_root, c.relkind, concat_ws('/', c.oid, c.relfilenode, r.xmin, t.xmin), r.tgargs,
+        select n, is_root, c.relkind, concat_ws('/', c.oid, c.relfilenode, r.xmin, t.xmin,
+            (select sum(xmin::text::bigint) from pg_attribute where attrelid = c.oid and attnum > 0),
+            (select sum(xmin::text::bigint) from pg_rewrite where ev_class = c.oid)), r.tgargs,
           r.oid is not null and (t.oid is not null or not is_root),
           r.tgenabled = 'A' and (t.tgenabled = 'A' or not is_root),
           r.tgtype = 29 and r.tgqual is null and r.tgattr = '' and r.tgfoid = (select to_regproc(?)::oid) and (t.tgtype = 32 and t.tgfoid = r.tgfoid or not is_root)

@@ -6,7 +6,6 @@ import java.sql.Array;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,8 +30,13 @@ final class PostgresqlChangeTable {
 
     private static final int PURGED_ROWS = 20_000;
 
-    /** @param versions of the watched tables when the cursor last advanced; empty for a new cursor */
-    record Cursor(String id, String snapshot, List<String> versions, boolean needsRenewal) {}
+    /**
+     * A row of the cursor table.
+     *
+     * @param versions of the watched tables when the cursor last advanced; empty for a new cursor
+     * @param largestBound the largest {@code max-staleness} of all cursors
+     */
+    record Cursor(String id, String snapshot, List<String> versions, boolean needsRenewal, Duration largestBound) {}
 
     /** The changes between a cursor and a later snapshot. */
     record Pending(Cursor cursor, String snapshot, long rows, List<RowChange> changes) {
@@ -61,13 +65,14 @@ final class PostgresqlChangeTable {
      */
     private String select(String columns, int limit, String grouping) {
         return """
-            with r as (select * from %s where id = ?)
-            select 0::bigint, applied::text, pg_current_snapshot()::text, string_to_array(versions, ','), null::text[], renewed < now() - interval '1 minute' from r
-            union all select %s, false from (
-              select * from %s
+            with r as (select * from %1$s where id = ?)
+            select 0::bigint, applied::text, pg_current_snapshot()::text, string_to_array(versions, ','), null::text[], renewed < now() - interval '1 minute',
+              (select extract(epoch from max(max_staleness)) * 1000 from %1$s)::bigint from r
+            union all select %2$s, false, 0 from (
+              select * from %3$s
               where transaction_id >= (select pg_snapshot_xmax(applied) from r) and transaction_id < (select pg_snapshot_xmax(pg_current_snapshot()))
                 or transaction_id = any(array(select pg_snapshot_xip(applied) from r))
-              limit %s) pending %s
+              limit %4$s) pending %5$s
             """.formatted(cursors, columns, changes, limit, grouping);
     }
 
@@ -75,7 +80,7 @@ final class PostgresqlChangeTable {
     Pending read(Connection connection, String cursorId, Duration maxStaleness) throws SQLException {
         Pending pending = query(connection, selectRows, cursorId);
         if (pending == null) {
-            var unused = updateUnlessRaced(
+            var unused = Statements.update(
                     connection,
                     "insert into " + cursors
                             + " values (?, pg_current_snapshot(), '', ? * interval '1 millisecond', now()) on conflict do nothing",
@@ -101,7 +106,11 @@ final class PostgresqlChangeTable {
                             if (row.getLong(1) == 0) {
                                 heads.add(new Pending(
                                         new Cursor(
-                                                cursorId, row.getString(2), List.of(texts(row, 4)), row.getBoolean(6)),
+                                                cursorId,
+                                                row.getString(2),
+                                                List.of(texts(row, 4)),
+                                                row.getBoolean(6),
+                                                Duration.ofMillis(row.getLong(7))),
                                         row.getString(3),
                                         0,
                                         List.of()));
@@ -150,7 +159,7 @@ final class PostgresqlChangeTable {
     /** Moves the cursor past the pending changes, unless another node has moved it. */
     void advance(Connection connection, Pending pending, List<String> versions) throws SQLException {
         Cursor from = pending.cursor;
-        var unused = updateUnlessRaced(
+        var unused = Statements.update(
                 connection,
                 "update " + cursors
                         + " set applied = ?::pg_snapshot, versions = ?, renewed = now() where id = ? and applied::text = ? and versions = ?",
@@ -163,30 +172,16 @@ final class PostgresqlChangeTable {
 
     /** Deletes abandoned cursors, and some of the rows that all others have passed. Returns whether more rows are due. */
     boolean purge(Connection connection) throws SQLException {
-        var unused = updateUnlessRaced(
+        var unused = Statements.update(
                 connection, "delete from " + cursors + " where renewed < now() - interval '5 minutes'");
-        return updateUnlessRaced(connection, """
+        return Statements.update(connection, """
             delete from %1$s where ctid = any(array(
               select ctid from %1$s where transaction_id < (select pg_snapshot_xmin(applied) from %2$s order by 1 limit 1) order by transaction_id limit %3$s))
             """.formatted(changes, cursors, PURGED_ROWS)) > PURGED_ROWS / 2;
     }
 
-    /** Above read committed, a statement fails if another node has just done its work. */
-    private static int updateUnlessRaced(Connection connection, String sql, Object... parameters) throws SQLException {
-        try {
-            return Statements.update(connection, sql, parameters);
-        } catch (SQLException e) {
-            if (String.valueOf(e.getSQLState()).startsWith("40")) {
-                return 0;
-            }
-            throw e;
-        }
-    }
-
     /** Waits until every cursor has passed the changes committed so far, or its bound has elapsed. */
     void awaitCursors(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("select " + await + "()");
-        }
+        var unused = Statements.query(connection, "select " + await + "()", row -> true);
     }
 }

@@ -44,7 +44,7 @@ final class PostgresqlDdl {
                 end if;
               end loop;
               if tg_op = 'UPDATE' then
-                changed := array(select key from jsonb_each_text(new_row) where value is distinct from old_row ->> key);
+                changed := array(select key from (select jsonb_object_keys(new_row) as key) k where new_row ->> key is distinct from old_row ->> key);
               end if;
               operation := tg_op;
             exception when others then
@@ -120,7 +120,7 @@ final class PostgresqlDdl {
         return table.keyColumns().map(PostgresqlDdl::storedName).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The tables are unlogged, so a crash or a failover, which may lose commits, also loses the cursors. */
+    /** The tables are unlogged, so a crash or a failover, which may lose commits, also loses the cursors. {@code CREATE INDEX IF NOT EXISTS} would block all writers. */
     String createShared() {
         String owner = "(select nspname from pg_namespace n join pg_class c on relnamespace = n.oid where c.oid = "
                 + literal(shared(CHANGES)) + "::regclass)";
@@ -131,7 +131,6 @@ final class PostgresqlDdl {
         return """
             create unlogged table if not exists %1$s (
               transaction_id xid8 not null, table_name text not null, operation text, keys text[], changed_columns text[]);
-            create index if not exists "concord_change_transaction" on %1$s (transaction_id);
             create unlogged table if not exists %2$s (
               id text primary key, applied pg_snapshot not null, versions text not null, max_staleness interval not null, renewed timestamptz not null);
             do %3$s
@@ -139,6 +138,9 @@ final class PostgresqlDdl {
               home name := %4$s;
               ddl text := 'create or replace function %%I.%%I() returns %%s language plpgsql security definer set search_path = pg_catalog, pg_temp as %%L';
             begin
+            if to_regclass(quote_ident(home) || '.concord_change_transaction') is null then
+              execute format('create index concord_change_transaction on %%I.concord_change (transaction_id)', home);
+            end if;
             execute format(ddl, home, '%5$s', 'trigger', format($body$
             %6$s$body$, home));
             execute format(ddl, home, '%7$s', 'void', format($body$

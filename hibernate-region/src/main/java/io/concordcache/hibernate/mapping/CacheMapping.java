@@ -92,7 +92,7 @@ public final class CacheMapping {
                 .toString();
         signatures.keySet().removeIf(role -> access(factory, role) == null);
         limitations = new MappingLimitations(metadata, factory.getSessionFactoryOptions(), signatures.keySet());
-        graph = DependencyGraph.of(metadata, names, signatures.keySet());
+        graph = DependencyGraph.of(metadata, factory, signatures.keySet());
         tables = metadata.collectTableMappings().stream()
                 .filter(Table::isPhysicalTable)
                 .filter(table -> factory.getSessionFactoryOptions().isQueryCacheEnabled()

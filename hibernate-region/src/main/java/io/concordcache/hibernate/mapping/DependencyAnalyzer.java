@@ -2,8 +2,10 @@ package io.concordcache.hibernate.mapping;
 
 import io.concordcache.hibernate.mapping.Dependency.Use;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,7 +39,30 @@ final class DependencyAnalyzer {
         DependencyAnalyzer analyzer = new DependencyAnalyzer(metadata);
         Bindings.roots(metadata).forEach(analyzer::addEntity);
         metadata.getCollectionBindings().forEach(analyzer::addCollection);
+        analyzer.addSourcesOfViews();
         return analyzer.dependencies;
+    }
+
+    /** A role that reads the view of another entity also depends on the tables behind it. */
+    private void addSourcesOfViews() {
+        Map<String, Set<String>> sources = new HashMap<>();
+        Bindings.roots(metadata).forEach(entity -> {
+            Set<String> ofView = sources.computeIfAbsent(Bindings.name(entity.getTable()), first -> new HashSet<>());
+            SqlNames.words(Bindings.subselects(entity)).stream()
+                    .filter(tables::contains)
+                    .forEach(ofView::add);
+            entity.getSynchronizedTables().forEach(table -> ofView.add(SqlNames.normalize(table)));
+        });
+        Set<Dependency> known = new HashSet<>(dependencies);
+        for (int i = 0; i < dependencies.size(); i++) {
+            Dependency reader = dependencies.get(i);
+            if (reader.use() == Use.SUBQUERY || reader.use() == Use.TARGETS) {
+                sources.getOrDefault(reader.table(), Set.of()).stream()
+                        .map(table -> new Dependency(reader.role(), Use.SUBQUERY, table, null, null))
+                        .filter(known::add)
+                        .forEach(dependencies::add);
+            }
+        }
     }
 
     private void addEntity(RootClass entity) {
@@ -55,7 +80,12 @@ final class DependencyAnalyzer {
             boolean isPrimary = primary.contains(table);
             add(role, isPrimary ? Use.PRIMARY_ROW : Use.OWNED_ROWS, table, isPrimary ? columns : null);
         });
-        addSubqueries(role, sql, entity.getSynchronizedTables());
+        addSubqueries(
+                role,
+                sql,
+                entity.getSubclassClosure().stream()
+                        .flatMap(each -> each.getSynchronizedTables().stream())
+                        .collect(Collectors.toSet()));
         Bindings.values(entity).flatMap(Bindings::leaves).forEach(value -> addTarget(role, value, Set.of()));
 
         if (entity.hasNaturalId()) {
@@ -114,6 +144,15 @@ final class DependencyAnalyzer {
         }
         Set<String> columns = new HashSet<>(criteria);
         columns.addAll(SqlNames.words(Bindings.restrictions(target)));
+        if (reference instanceof ManyToOne key
+                && !key.isReferenceToPrimaryKey()
+                && key.getReferencedPropertyName() != null) {
+            // The cached state has the target's identifier, but the row has one of its unique keys.
+            columns.addAll(Bindings.columns(Stream.of(target.getIdentifier())));
+            columns.addAll(Bindings.columns(target.getPropertyClosure().stream()
+                    .filter(each -> each.getName().equals(key.getReferencedPropertyName()))
+                    .map(Property::getValue)));
+        }
         boolean mayDangle = reference instanceof ManyToOne key && key.getNotFoundAction() != null;
         if (mayDangle || !columns.isEmpty()) {
             Bindings.tables(target).forEach(table -> add(role, mayDangle ? Use.SUBQUERY : Use.TARGETS, table, columns));

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.hibernate.annotations.OnDeleteAction;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.model.relational.SqlStringGenerationContext;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.mapping.Table;
 
 /** Finds the cached roles and query spaces that a change of a table affects. Immutable. */
@@ -29,7 +30,8 @@ public final class DependencyGraph {
         this.mappedCascades = mappedCascades;
     }
 
-    static DependencyGraph of(Metadata metadata, SqlStringGenerationContext names, Set<Role> cached) {
+    static DependencyGraph of(Metadata metadata, SessionFactoryImplementor factory, Set<Role> cached) {
+        SqlStringGenerationContext names = factory.getSqlStringGenerationContext();
         Map<String, Set<String>> own = new TreeMap<>();
         Stream.concat(
                         metadata.collectTableMappings().stream()
@@ -39,6 +41,14 @@ public final class DependencyGraph {
                                 .flatMap(entity -> entity.getSynchronizedTables().stream()))
                 .forEach(space -> own.computeIfAbsent(SqlNames.normalize(space), table -> new TreeSet<>())
                         .add(space));
+        metadata.getEntityBindings().stream()
+                .filter(entity -> entity.getTable().getSubselect() != null)
+                .forEach(entity -> Stream.of(factory.getMappingMetamodel()
+                                .getEntityDescriptor(entity.getEntityName())
+                                .getQuerySpaces())
+                        .map(String::valueOf)
+                        .filter(space -> space.startsWith("("))
+                        .forEach(own.computeIfAbsent(Bindings.name(entity.getTable()), first -> new TreeSet<>())::add));
         Map<String, Set<String>> spaces = new TreeMap<>();
         own.forEach((table, ofTable) -> spaces.put(table, new TreeSet<>(ofTable)));
 

@@ -64,10 +64,8 @@ public final class WatchedTableAnalyzer {
         Set<String> mapped = new HashSet<>();
         List<WatchedTable> tables = new ArrayList<>();
         for (Table table : metadata.collectTableMappings()) {
-            if (table.getSubselect() == null) {
-                mapped.add(Bindings.name(table));
-            }
-            if (names.contains(Bindings.name(table)) && table.isPhysicalTable() && !table.isView()) {
+            mapped.add(Bindings.name(table));
+            if (names.contains(Bindings.name(table)) && table.isPhysicalTable()) {
                 tables.add(ofMapped(table, further));
             }
         }
@@ -102,9 +100,10 @@ public final class WatchedTableAnalyzer {
                 spaces(name, further),
                 identityColumns.getOrDefault(table, Set.of()),
                 List.copyOf(keys.getOrDefault(table, Set.of())),
-                metadata.getEntityBindings().stream()
-                        .anyMatch(each -> table.equals(each.getTable())
-                                && !each.getSynchronizedTables().isEmpty()));
+                table.isView()
+                        || metadata.getEntityBindings().stream()
+                                .anyMatch(each -> table.equals(each.getTable())
+                                        && !each.getSynchronizedTables().isEmpty()));
     }
 
     private WatchedTable ofUnmapped(String table, List<String> further) {

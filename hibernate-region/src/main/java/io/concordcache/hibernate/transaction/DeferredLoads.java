@@ -3,8 +3,14 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.raft.core.Bytes;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
+import jakarta.transaction.SystemException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.transaction.jta.platform.spi.JtaPlatform;
 
 /**
  * Holds a transaction's loads back until it has committed. Plain SQL on its connection may have changed the rows, and after a rollback no trigger
@@ -15,8 +21,30 @@ final class DeferredLoads implements Synchronization {
     private static final int OVERHEAD_BYTES = 200;
 
     private final List<Runnable> loads = new ArrayList<>();
+    private final SharedSessionContractImplementor session;
     private long bytes;
+    private boolean canCommit;
     private volatile boolean hasEnded;
+
+    DeferredLoads(SharedSessionContractImplementor session) {
+        this.session = session;
+    }
+
+    /** Returns whether JTA has a transaction, in which the connection is enlisted even if the session has not joined it. */
+    static boolean mayBeInUnjoinedTransaction(SharedSessionContractImplementor session) {
+        try {
+            return session.getTransactionCoordinator()
+                            .getTransactionCoordinatorBuilder()
+                            .isJta()
+                    && session.getFactory()
+                                    .getServiceRegistry()
+                                    .requireService(JtaPlatform.class)
+                                    .getCurrentStatus()
+                            != Status.STATUS_NO_TRANSACTION;
+        } catch (SystemException | RuntimeException e) {
+            return true;
+        }
+    }
 
     boolean hasEnded() {
         return hasEnded;
@@ -30,14 +58,34 @@ final class DeferredLoads implements Synchronization {
 
     @Override
     public void beforeCompletion() {
-        // the outcome is not known yet
+        try {
+            canCommit = !isAborted(
+                    session.getJdbcCoordinator().getLogicalConnection().getPhysicalConnection());
+            session.getJdbcCoordinator().afterStatementExecution();
+        } catch (SQLException | RuntimeException e) {
+            canCommit = false;
+        }
+    }
+
+    /** After a failed statement, PostgreSQL answers a commit with a rollback, and its driver reports success. */
+    private static boolean isAborted(Connection connection) throws SQLException {
+        try {
+            Connection driver = connection.unwrap(Connection.class);
+            return String.valueOf(
+                            driver.getClass().getMethod("getTransactionState").invoke(driver))
+                    .equals("FAILED");
+        } catch (ReflectiveOperationException | SQLException poolHidesTheDriver) {
+            try (Statement statement = connection.createStatement()) {
+                return !statement.execute("select 1");
+            }
+        }
     }
 
     /** A transaction manager may call this on its own thread for a rollback. */
     @Override
     public void afterCompletion(int status) {
         hasEnded = true;
-        if (status == Status.STATUS_COMMITTED) {
+        if (canCommit && status == Status.STATUS_COMMITTED) {
             loads.forEach(Runnable::run);
             loads.clear();
         }

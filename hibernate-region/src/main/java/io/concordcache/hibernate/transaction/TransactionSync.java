@@ -122,6 +122,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             complete(true); // earlier work whose completion was never reported
         }
         resetReads();
+        deferredLoads = null;
         own = jtaTransactions.join(session, store::now);
         ownsTransaction = isStateful();
         defersLocks = ownsTransaction;
@@ -130,6 +131,9 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     @Override
     public void transactionCompleting() {
         defersLocks = false; // later changes miss the batch and must lock immediately
+        if (ownsTransaction && deferredLoads != null) {
+            deferredLoads.beforeCompletion();
+        }
         if (hasWritten && hasChanged()) {
             lockOrProceed(allLocks());
         } else if (hasChanged()) {
@@ -241,6 +245,10 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     @Override
     public void transactionCompleted(boolean successful) {
         complete(successful);
+        if (ownsTransaction && deferredLoads != null) {
+            deferredLoads.afterCompletion(successful ? Status.STATUS_COMMITTED : Status.STATUS_ROLLEDBACK);
+            deferredLoads = null;
+        }
         ownsTransaction = false;
         defersLocks = false;
         resetReads();
@@ -283,13 +291,15 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     /** Sends a loaded value when the transaction has committed, or without one at once. Returns false if it was dropped. */
     public boolean sendAfterCommit(Bytes value, BooleanSupplier send) {
         if (!session.isTransactionInProgress()) {
-            return send.getAsBoolean();
+            return !DeferredLoads.mayBeInUnjoinedTransaction(session) && send.getAsBoolean();
         }
         DeferredLoads loads = deferredLoads;
         if (loads == null || loads.hasEnded()) {
-            loads = new DeferredLoads();
+            loads = new DeferredLoads(session);
             deferredLoads = loads;
-            session.getTransactionCoordinator().getLocalSynchronizations().registerSynchronization(loads);
+            if (!ownsTransaction) {
+                session.getTransactionCoordinator().getLocalSynchronizations().registerSynchronization(loads);
+            }
         }
         return loads.add(value, () -> {
             var unused = send.getAsBoolean();

@@ -7,6 +7,7 @@ import jakarta.persistence.EmbeddedId;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
+import jakarta.persistence.JoinColumn;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.MappedSuperclass;
 import jakarta.persistence.OneToMany;
@@ -18,12 +19,16 @@ import java.util.List;
 import java.util.UUID;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
+import org.hibernate.annotations.Formula;
+import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.NaturalId;
 import org.hibernate.annotations.NaturalIdCache;
 import org.hibernate.annotations.OnDelete;
 import org.hibernate.annotations.OnDeleteAction;
+import org.hibernate.annotations.Subselect;
 import org.hibernate.annotations.Synchronize;
 import org.hibernate.annotations.TenantId;
+import org.hibernate.annotations.View;
 
 /** The entities of the tests. */
 final class Shop {
@@ -127,5 +132,49 @@ final class Shop {
 
         @TenantId
         String tenant;
+    }
+
+    @Entity(name = "Stock")
+    @Immutable
+    @Subselect("select id, name from Product")
+    static class Stock extends Named {
+        @Id
+        long id;
+    }
+
+    @Entity(name = "Listing")
+    @Immutable
+    @View(query = "select id, name from Product")
+    static class Listing extends Named {
+        @Id
+        long id;
+    }
+
+    @Entity(name = "Label")
+    @Cacheable
+    static class Label {
+        @Id
+        long id;
+
+        @Formula("(select max(l.name) from Listing l)")
+        String last;
+    }
+
+    @Entity(name = "Review")
+    @Cacheable
+    static class Review {
+        @Id
+        long id;
+
+        @ManyToOne
+        @JoinColumn(name = "code", referencedColumnName = "code")
+        Product product;
+    }
+
+    @Entity(name = "RatedReview")
+    @Synchronize("rating")
+    static class RatedReview extends Review {
+        @Formula("(select r.stars from rating r)")
+        int stars;
     }
 }

@@ -8,11 +8,16 @@ import io.concordcache.hibernate.SqlChanges;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.raft.log.LogLines;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreHolder;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.lang.reflect.Field;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
+import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,11 +110,38 @@ class SqlChangeFaultsTest extends ChangeFixture {
         change(
                 "alter table Product rename id to other; update Product set name = 'renamed'; alter table Product rename other to id");
         product(1).caches("renamed");
+        change("alter table Product add title text default 'swapped'");
+        product(1).caches("renamed");
+        change("alter table Product drop name; alter table Product rename title to name");
+        product(1).caches("swapped");
         change("update Product set name = 'lost row'; truncate concord_change");
         product(1).caches("lost row");
         change(
                 "update Product set name = 'lost cursor'; delete from concord_change; delete from concord_change_cursor");
         product(1).caches("lost cursor");
+    }
+
+    @Test
+    void repeatingTheScriptDoesNotLockTheChangeTable() throws SQLException {
+        startShop(Map.of());
+        try (Connection migration = DriverManager.getConnection(url)) {
+            migration.setAutoCommit(false);
+            execute(migration, SqlChanges.of(app).installScript());
+            assertThat(count("pg_locks where relation = 'concord_change'::regclass and mode = 'ShareLock'"))
+                    .isZero();
+        }
+    }
+
+    @Test
+    void theStoreReportsAFaultAndTheBacklog() {
+        startShop(Map.of(BOUND, "500ms", "hibernate.cache.concord.uri", "concord:local?cluster.name=status"));
+        CacheStore node = ((StoreHolder) app.getCache().unwrap(RegionFactory.class)).store();
+        sql("alter table Product disable trigger all");
+        await().atMost(WAIT).until(() -> node.sqlChanges().status().unwatchedTables() == 1);
+
+        sql("alter table concord_change_cursor add check (false) not valid; update Category set name = 'x'");
+        await().atMost(WAIT).until(() -> node.sqlChanges().status().backlog() >= 3);
+        assertThat(node.sqlChanges().status().problem()).doesNotContain("constraint");
     }
 
     @Test

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.hibernate.SqlChanges;
 import io.concordcache.hibernate.config.RegionSettings;
+import jakarta.transaction.Synchronization;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
@@ -126,7 +128,7 @@ class SqlChangesTest extends ChangeFixture {
         try (Connection slow = DriverManager.getConnection(url)) {
             slow.setAutoCommit(false);
             slow.setSavepoint();
-            Statements.update(slow, "update Product set name = 'late' where id = 1");
+            execute(slow, "update Product set name = 'late' where id = 1");
             change("update Product set name = 'early' where id = 2");
             product(1).caches("tea");
             slow.commit();
@@ -151,8 +153,7 @@ class SqlChangesTest extends ChangeFixture {
         startShop(Map.of());
         try (Session session = app.openSession()) {
             session.beginTransaction();
-            session.doWork(
-                    connection -> Statements.update(connection, "update Product set name = 'dirty' where id = 1"));
+            session.doWork(connection -> execute(connection, "update Product set name = 'dirty' where id = 1"));
             assertThat(productsOf(1).work().apply(session)).hasToString("[dirty]");
             assertThat(names().work().apply(session)).hasToString("[dirty, rice, saw]");
             product(1).caches("tea");
@@ -237,6 +238,95 @@ class SqlChangesTest extends ChangeFixture {
         rice.caches("rice");
         change("alter table Product detach partition two");
         assertThat(rice.get()).isEqualTo("null");
+    }
+
+    @Test
+    void indirectReadersFollowTheirSources() {
+        app = open(
+                Map.of(SCHEMA_ACTION, "create-only"),
+                Shop.Category.class,
+                Shop.Product.class,
+                Shop.Stock.class,
+                Shop.Listing.class,
+                Shop.Label.class);
+        change("insert into Product (id, code, name) values (1, 'a', 'tea'); insert into Label values (1)");
+        Read stock = read(session -> session.createSelectionQuery("select name from Stock", String.class)
+                .setCacheable(true)
+                .getSingleResult());
+        Read label = read(session -> session.find(Shop.Label.class, 1L).last);
+        stock.caches("tea");
+        label.caches("tea");
+
+        change("update Product set name = 'mate'");
+        stock.caches("mate");
+        label.caches("mate");
+
+        app.inTransaction(session -> session.find(Shop.Product.class, 1L).name = "milk");
+        stock.caches("milk");
+        label.caches("milk");
+        SqlChanges.of(app).awaitVisible();
+        label.caches("milk");
+
+        change("create or replace view Listing as select id, code as name from Product");
+        label.caches("a");
+    }
+
+    @Test
+    void referencesToUniqueColumnsAndTheTablesOfSubclassesAreWatched() {
+        sql("create table rating as select 1 as stars");
+        app = open(Map.of(), Shop.Category.class, Shop.Product.class, Shop.Review.class, Shop.RatedReview.class);
+        change(
+                "insert into Product (id, code, name) values (1, 'a', 'tea'); insert into Review (dtype, id, code) values ('RatedReview', 1, 'a')");
+        Read review = read(session -> {
+            Shop.RatedReview found = session.find(Shop.RatedReview.class, 1L);
+            return found.product.id + " " + found.stars;
+        });
+        review.caches("1 1");
+        change("update rating set stars = 5");
+        review.caches("1 5");
+        change("update Product set id = 2");
+        review.caches("2 5");
+    }
+
+    @Test
+    void aCommitThatTheDatabaseTurnsIntoARollbackCachesNothing() {
+        startShop(Map.of());
+        app.inTransaction(session -> session.doWork(connection -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("update Product set name = 'dirty'");
+                assertThat(session.find(Shop.Product.class, 1L)).hasToString("dirty");
+                assertThatThrownBy(() -> statement.execute("select 1 / 0")).isInstanceOf(SQLException.class);
+            }
+        }));
+        product(1).caches("tea");
+    }
+
+    @Test
+    void aSynchronizationMayLoad() {
+        startShop(Map.of());
+        app.inTransaction(session -> Stream.of(1L, 2L)
+                .forEach(id -> session.getTransaction().registerSynchronization(new Synchronization() {
+                    @Override
+                    public void beforeCompletion() {
+                        assertThat(session.find(Shop.Product.class, id)).isNotNull();
+                    }
+
+                    @Override
+                    public void afterCompletion(int status) {}
+                })));
+        product(1).caches("tea");
+    }
+
+    @Test
+    void pollsDoNotAbortSerializableTransactions() {
+        startShop(Map.of("hibernate.connection.isolation", "SERIALIZABLE"));
+        app.inTransaction(session -> {
+            session.find(Shop.Category.class, 2L);
+            app.inTransaction(other -> other.find(Shop.Category.class, 2L).name = "meals");
+            SqlChanges.of(app).awaitVisible();
+            session.find(Shop.Product.class, 1L).name = "mate";
+        });
+        product(1).caches("mate");
     }
 
     @Test

@@ -55,7 +55,7 @@ public enum Database {
                         cd $1
                         $0/initdb -D data -U stress -A trust >initdb.log
                         echo 'host all all 10.77.0.0/24 trust' >>data/pg_hba.conf
-                        trap 'kill $!; wait' EXIT
+                        trap 'kill -s INT $!; wait' EXIT
                         while :; do
                             $0/postgres -D data -c listen_addresses=$2 -c unix_socket_directories= -c fsync=off \\
                                 -c lock_timeout=5s -c deadlock_timeout=200ms -c client_connection_check_interval=1s &
