@@ -11,24 +11,27 @@ import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.XAConnection;
+import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.h2.jdbcx.JdbcDataSource;
 import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
+import org.postgresql.xa.PGXADataSource;
 
 /**
  * Provides Narayana and connections that take part in its transactions. Like a pool, it hands out one connection per
  * transaction.
  */
-final class Jta {
+public final class Jta {
     private Jta() {}
 
-    static TransactionManager manager() {
+    public static TransactionManager manager() {
         for (String each : new String[] {"default", "communicationStore", "stateStore"}) {
             BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, each.equals("default") ? null : each)
                     .setObjectStoreType(VolatileStore.class.getName());
@@ -88,15 +91,25 @@ final class Jta {
         }
     }
 
-    static final class Connections implements ConnectionProvider {
+    public static final class Connections implements ConnectionProvider {
         private static final long serialVersionUID = 1;
 
-        private final transient JdbcDataSource source = new JdbcDataSource();
+        private final transient XADataSource source;
+        private final String url;
         private final transient TransactionManager manager = manager();
         private final transient Map<Transaction, Connection> enlisted = new ConcurrentHashMap<>();
 
-        Connections(String url) {
-            source.setURL(url);
+        public Connections(String url) {
+            this.url = url;
+            if (url.startsWith("jdbc:h2")) {
+                JdbcDataSource h2 = new JdbcDataSource();
+                h2.setURL(url);
+                source = h2;
+            } else {
+                PGXADataSource postgresql = new PGXADataSource();
+                postgresql.setURL(url);
+                source = postgresql;
+            }
         }
 
         @Override
@@ -104,14 +117,14 @@ final class Jta {
             try {
                 Transaction transaction = manager.getTransaction();
                 if (transaction == null) {
-                    return source.getConnection();
+                    return DriverManager.getConnection(url);
                 }
                 Connection known = enlisted.get(transaction);
                 if (known != null) {
                     return known;
                 }
                 boolean active = transaction.getStatus() == Status.STATUS_ACTIVE;
-                return active ? enlist(transaction) : source.getConnection();
+                return active ? enlist(transaction) : DriverManager.getConnection(url);
             } catch (SystemException | RollbackException e) {
                 throw new SQLException(e);
             }

@@ -3,9 +3,11 @@ package io.concordcache.hibernate.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.hibernate.Jta;
 import io.concordcache.hibernate.SqlChanges;
 import io.concordcache.hibernate.config.RegionSettings;
 import jakarta.transaction.Synchronization;
+import jakarta.transaction.TransactionManager;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -123,6 +125,7 @@ class SqlChangesTest extends ChangeFixture {
     }
 
     @Test
+    @Tag("one-version")
     void aTransactionThatCommitsLateIsNotSkipped() throws SQLException {
         startShop(Map.of());
         try (Connection slow = DriverManager.getConnection(url)) {
@@ -177,6 +180,7 @@ class SqlChangesTest extends ChangeFixture {
     }
 
     @Test
+    @Tag("one-version")
     void applicationsWithOtherStoresAndMappingsAllSeeAChange() {
         startShop(Map.of(BOUND, "1s"));
         Read ofSingleNode = product(1)
@@ -218,6 +222,7 @@ class SqlChangesTest extends ChangeFixture {
     }
 
     @Test
+    @Tag("one-version")
     void viewsAndPartitionsFollowTheirRows() {
         sql("""
             create table Product (id bigint, name text) partition by list (id);
@@ -302,6 +307,35 @@ class SqlChangesTest extends ChangeFixture {
     }
 
     @Test
+    void onlyACommittedJtaTransactionCachesItsLoads() throws Exception {
+        TransactionManager transactions = Jta.manager();
+        startShop(Map.of(
+                "hibernate.transaction.coordinator_class",
+                "jta",
+                "hibernate.transaction.jta.platform",
+                "JBossTS",
+                "hibernate.connection.provider_class",
+                new Jta.Connections(url)));
+        for (boolean joins : List.of(true, false)) {
+            transactions.begin();
+            try (Session session = app.withOptions().autoJoinTransactions(joins).openSession()) {
+                session.doWork(connection -> execute(connection, "update Product set name = 'dirty'"));
+                assertThat(session.find(Shop.Product.class, 1L)).hasToString("dirty");
+            } finally {
+                transactions.rollback();
+            }
+        }
+        product(1).caches("tea");
+
+        try (Session session = app.openSession()) {
+            transactions.begin();
+            session.find(Shop.Product.class, 2L);
+            transactions.commit();
+        }
+        product(2).stillHits("rice");
+    }
+
+    @Test
     void aSynchronizationMayLoad() {
         startShop(Map.of());
         app.inTransaction(session -> Stream.of(1L, 2L)
@@ -318,6 +352,7 @@ class SqlChangesTest extends ChangeFixture {
     }
 
     @Test
+    @Tag("one-version")
     void pollsDoNotAbortSerializableTransactions() {
         startShop(Map.of("hibernate.connection.isolation", "SERIALIZABLE"));
         app.inTransaction(session -> {
