@@ -14,8 +14,8 @@ import java.time.Duration;
 
 /** A temporary PostgreSQL server on a loopback address of this JVM's own. */
 public final class PostgresqlServer implements AutoCloseable {
-    public static final String ADDRESS =
-            "127.54.0." + (1 + ProcessHandle.current().pid() % 250);
+    private static final long PID = ProcessHandle.current().pid();
+    public static final String ADDRESS = "127.54." + PID / 250 % 250 + "." + (1 + PID % 250);
     private static final String ADMIN_URL = Database.POSTGRESQL.url(ADDRESS);
 
     private final Process process;

@@ -196,6 +196,7 @@ class SqlChangeFaultsTest extends ChangeFixture {
             throws ReflectiveOperationException {
         OutageStore failing = new OutageStore(store);
         startShop(Map.of(BOUND, "500ms", STORE, failing));
+        product(1).caches("tea");
         if (!checksLag) {
             Field bound = FreshnessGate.class.getDeclaredField("maxStalenessNanos");
             bound.setAccessible(true);
@@ -208,7 +209,6 @@ class SqlChangeFaultsTest extends ChangeFixture {
                             .freshness(),
                     Long.MAX_VALUE);
         }
-        product(1).caches("tea");
         failing.beforeExecute(command -> {
             throw new StoreUnavailableException("no quorum is reachable");
         });
