@@ -32,7 +32,7 @@ final class Phases {
      */
     record Size(int products, int turn, int warmTurns, int coldTurns, int slowRequests, int repetitions) {
         static final Size FULL = new Size(Shop.PRODUCTS, 200, 5, 2, 20, 9);
-        static final Size SQL_CHANGES = new Size(Shop.PRODUCTS, 200, 15, 0, 0, 13);
+        static final Size SQL_CHANGES = new Size(Shop.PRODUCTS, 200, 15, 0, 0, 11);
         static final Size SMOKE = new Size(10, 20, 2, 1, 2, 1);
     }
 
