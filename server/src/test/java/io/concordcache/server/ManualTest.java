@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.raft.access.AccessFileWatcher;
 import io.concordcache.raft.config.ServerSettings;
 import io.concordcache.raft.config.SettingsLoader;
+import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
@@ -74,13 +75,13 @@ class ManualTest {
     }
 
     @Test
-    void eachMemberUriParses() throws IOException {
+    void eachStoreUriParses() throws IOException {
         assertThat(found(STORE, 0))
                 .isNotEmpty()
                 .allSatisfy(uri -> assertThat(new SettingsLoader(Map.of(), Map.of())
                                 .load(URI.create(uri), getClass().getClassLoader(), null)
                                 .node())
-                        .isInstanceOf(MemberSettings.class));
+                        .isInstanceOf(uri.contains("servers=") ? ClientSettings.class : MemberSettings.class));
     }
 
     @Test
