@@ -33,7 +33,7 @@ class BadFilesIT extends FilesFixture {
         try (LocalCluster cluster = LocalCluster.start(3, settings -> snapshotsEach(settings, 50))) {
             fill(cluster.store("m1"), ENTRIES);
             Path directory = cluster.directory("m3");
-            await().atMost(PATIENCE).until(() -> files(directory, "snapshot.").size() > 1);
+            awaitTwoSnapshots(cluster.store("m1"), directory);
             cluster.stop("m3");
             List<Path> log = files(directory, "log_");
             byte[] beginning = Arrays.copyOf(Files.readAllBytes(log.get(0)), 2_000);

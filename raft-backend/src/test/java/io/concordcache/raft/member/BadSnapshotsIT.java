@@ -111,8 +111,7 @@ class BadSnapshotsIT extends FilesFixture {
                     .filter(id -> !id.equals(leader))
                     .findFirst()
                     .orElseThrow();
-            await().atMost(PATIENCE)
-                    .until(() -> files(cluster.directory(victim), "snapshot.").size() > 1);
+            awaitTwoSnapshots(cluster.store("m1"), cluster.directory(victim));
             cluster.stop(victim);
             damage.apply(cluster.directory(victim));
             MemberStore other = cluster.store(cluster.leader());

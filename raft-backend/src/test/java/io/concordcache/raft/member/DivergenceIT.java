@@ -70,8 +70,7 @@ class DivergenceIT extends FilesFixture {
         for (int i = 0; i < ENTRIES; i++) {
             put(cluster.store("m1"), "lost", "v" + i);
         }
-        await().atMost(PATIENCE)
-                .until(() -> files(cluster.directory("m3"), "snapshot.").size() > 1);
+        awaitTwoSnapshots(cluster.store("m1"), cluster.directory("m3"));
         return synced;
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.core.Command;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.RecordCopier;
@@ -96,6 +97,17 @@ abstract class FilesFixture {
         }
         Collections.sort(found);
         return found;
+    }
+
+    /** Appends empty entries meanwhile: a member that lags takes its first snapshot late, and then lacks the entries for a second. */
+    static void awaitTwoSnapshots(MemberStore writer, Path directory) {
+        await().atMost(PATIENCE).until(() -> {
+            if (files(directory, "snapshot.").size() > 1) {
+                return true;
+            }
+            writer.execute(new Command.Tick());
+            return false;
+        });
     }
 
     static Path only(Path root, String start) {

@@ -184,7 +184,7 @@ class PowerLossIT extends FilesFixture {
         try (LocalCluster cluster = LocalCluster.start(1, this::onDisk)) {
             MemberStore first = cluster.store("m1");
             fill(first, ENTRIES - 1);
-            await().atMost(PATIENCE).until(() -> files(disk, "snapshot.").size() > 1);
+            awaitTwoSnapshots(cluster.store("m1"), disk);
             Member second = LocalCluster.freeMembers("m2").get(0);
             Path after;
             try (MemberStore added = MemberStore.start(cluster.settings(second, true))) {
