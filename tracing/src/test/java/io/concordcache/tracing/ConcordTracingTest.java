@@ -130,6 +130,14 @@ class ConcordTracingTest {
                 .orTimeout(60, TimeUnit.SECONDS)
                 .join();
 
+        // a store thread may end a span after the call's future has completed
+        await().untilAsserted(() -> {
+            assertThat(recorded.named("cache.put")).hasSize(200);
+            assertThat(recorded.named("concord.commit").stream()
+                            .mapToLong(commit -> commit.getAttributes().get(ConcordTracing.COMMANDS))
+                            .sum())
+                    .isEqualTo(200);
+        });
         Set<SpanContext> calls = new HashSet<>();
         recorded.named("cache.put").forEach(put -> calls.add(put.getSpanContext()));
         assertThat(calls).hasSize(200);
@@ -139,10 +147,6 @@ class ConcordTracingTest {
                                 Stream.of(commit.getParentSpanContext()),
                                 commit.getLinks().stream().map(LinkData::getSpanContext))))
                 .containsExactlyInAnyOrderElementsOf(calls);
-        assertThat(commits.stream()
-                        .mapToLong(commit -> commit.getAttributes().get(ConcordTracing.COMMANDS))
-                        .sum())
-                .isEqualTo(200);
     }
 
     @Test

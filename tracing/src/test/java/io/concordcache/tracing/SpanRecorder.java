@@ -8,6 +8,7 @@ import io.opentelemetry.context.Scope;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.SpanLimits;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
@@ -26,6 +27,9 @@ final class SpanRecorder implements AutoCloseable {
         sdk = OpenTelemetrySdk.builder()
                 .setTracerProvider(SdkTracerProvider.builder()
                         .setSampler(sampler)
+                        // by default the SDK keeps 128 links, and a group commit may have more
+                        .setSpanLimits(
+                                SpanLimits.builder().setMaxNumberOfLinks(1000).build())
                         .addSpanProcessor(SimpleSpanProcessor.create(exporter))
                         .build())
                 .build();
