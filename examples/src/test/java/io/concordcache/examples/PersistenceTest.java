@@ -2,6 +2,7 @@ package io.concordcache.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
@@ -13,6 +14,8 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -21,6 +24,7 @@ import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.Caching;
 import javax.cache.configuration.MutableConfiguration;
+import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
@@ -95,6 +99,7 @@ class PersistenceTest {
         return new MetadataSources(new StandardServiceRegistryBuilder()
                         .applySetting("hibernate.cache.region.factory_class", "concord")
                         .applySetting("hibernate.cache.concord.store", manager)
+                        .applySetting("hibernate.cache.use_query_cache", "true")
                         .applySetting("hibernate.connection.url", url)
                         .applySetting("hibernate.hbm2ddl.auto", "update")
                         .applySetting("hibernate.generate_statistics", "true")
@@ -122,5 +127,33 @@ class PersistenceTest {
         }
         manager.close();
         assertThatThrownBy(() -> start(manager)).rootCause().hasMessageContaining("closed");
+    }
+
+    @Test
+    void theQueryOfTheManualIsCachedUntilEvicted() {
+        URI uri = URI.create("concord:local?cluster.name=queries");
+        try (CacheManager manager = Caching.getCachingProvider().getCacheManager(uri, null);
+                SessionFactory sessionFactory = start(manager)) {
+            sessionFactory.inTransaction(session -> session.persist(new Country("fr", "France")));
+            Statistics statistics = sessionFactory.getStatistics();
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                sessionFactory.inTransaction(PersistenceTest::query);
+                return statistics.getQueryCacheHitCount() > 0;
+            });
+
+            sessionFactory.getCache().evict(Country.class, "fr");
+            assertThat(sessionFactory.getCache().contains(Country.class, "fr")).isFalse();
+            sessionFactory.getCache().evictAllRegions(); // also collections and queries
+            statistics.clear();
+            sessionFactory.inTransaction(PersistenceTest::query);
+            assertThat(statistics.getQueryCacheMissCount()).isEqualTo(1);
+        }
+    }
+
+    private static void query(Session session) {
+        List<Country> countries = session.createSelectionQuery("from Country", Country.class)
+                .setCacheable(true)
+                .getResultList();
+        assertThat(countries).extracting(country -> country.name).containsExactly("France");
     }
 }

@@ -11,10 +11,12 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.cache.CacheManager;
 import javax.cache.Caching;
@@ -29,16 +31,18 @@ class ReadmeTest {
     private static final Pattern BLOCK = Pattern.compile("```(\\w+)\\n(.*?)```", Pattern.DOTALL);
 
     private static final String START = "docs/getting-started.md";
-    private static final List<String> PAGES = List.of(
-            "README.md",
-            START,
-            "docs/jcache.md",
-            "docs/annotations.md",
-            "docs/hibernate.md",
-            "docs/frameworks.md",
-            "docs/sessions.md",
-            "docs/uses.md",
-            "docs/admin.md");
+
+    /** The directories whose sources may hold a snippet. */
+    private static final List<String> SOURCES = List.of("examples", "tracing/src/test");
+
+    /** Returns the README and every page of the manual, relative to the root. */
+    private static List<String> pages() throws IOException {
+        try (Stream<Path> files = Files.list(ROOT.resolve("docs"))) {
+            return Stream.concat(Stream.of("README.md"), files.map(file -> "docs/" + file.getFileName()))
+                    .filter(page -> page.endsWith(".md"))
+                    .toList();
+        }
+    }
 
     private static List<String> blocks(String page, String language) {
         return BLOCK.matcher(read(ROOT.resolve(page)))
@@ -76,29 +80,49 @@ class ReadmeTest {
 
     @Test
     void manualSnippetsAppearInTheExamples() throws IOException {
-        List<List<String>> sources;
-        try (Stream<Path> files = Files.walk(ROOT.resolve("examples"))) {
-            sources = files.filter(path -> path.toString().matches(".*\\.(java|xml)")
-                            && !path.toString().contains("target"))
-                    .map(path -> lines(read(path)).lines().toList())
-                    .toList();
-        }
-        for (String page : PAGES) {
-            for (String snippet : Stream.concat(blocks(page, "java").stream(), blocks(page, "xml").stream())
-                    .toList()) {
-                assertThat(sources)
-                        .as("a source of the examples with this code of %s: %s", page, snippet)
-                        .anyMatch(source -> has(source, lines(snippet).lines().toList()));
+        List<List<String>> sources = new ArrayList<>();
+        for (String directory : SOURCES) {
+            try (Stream<Path> files = Files.walk(ROOT.resolve(directory))) {
+                files.filter(path -> path.toString().matches(".*\\.(java|xml|kts)")
+                                && !ROOT.relativize(path).toString().contains("target"))
+                        .forEach(path -> sources.add(lines(read(path)).lines().toList()));
             }
         }
+        assertThat(pages())
+                .contains(START)
+                .allSatisfy(page -> assertThat(snippets(page))
+                        .as("the code of %s must be in a file under %s", page, SOURCES)
+                        .allMatch(snippet -> sources.stream().anyMatch(source -> has(source, snippet))));
+    }
+
+    /** Returns the lines of each code block, except comments that begin with an ellipsis and stand for omitted code. */
+    private static List<List<String>> snippets(String page) {
+        return Stream.of("java", "xml", "kotlin")
+                .flatMap(language -> blocks(page, language).stream())
+                .map(block -> lines(block)
+                        .lines()
+                        .filter(line -> !line.startsWith("// ..."))
+                        .toList())
+                .toList();
+    }
+
+    @Test
+    void theGradleProjectHasTheDependencyOfTheReadme() {
+        String coordinates = Pattern.compile(">([^<\\s]+)</")
+                .matcher(blocks("README.md", "xml").get(0))
+                .results()
+                .map(found -> found.group(1))
+                .collect(Collectors.joining(":"));
+        assertThat(read(ROOT.resolve("examples/hello/build.gradle.kts")))
+                .contains("implementation(\"" + coordinates + "\")");
     }
 
     /** Uses fewer requests than the manual. */
     @Test
     @Tag("slow")
-    void eachReplayOfTheManualRuns() {
+    void eachReplayOfTheManualRuns() throws IOException {
         Pattern command = Pattern.compile("(?m)^examples/run replay (.*)$");
-        List<String> replays = PAGES.stream()
+        List<String> replays = pages().stream()
                 .flatMap(page -> command.matcher(read(ROOT.resolve(page))).results())
                 .map(found -> found.group(1))
                 .toList();
@@ -133,10 +157,10 @@ class ReadmeTest {
     }
 
     @Test
-    void namedExamplesExist() {
+    void namedExamplesExist() throws IOException {
         String script = read(ROOT.resolve("examples/run"));
         Pattern named = Pattern.compile("examples/run ([a-z]+)");
-        assertThat(PAGES.stream()
+        assertThat(pages().stream()
                         .flatMap(page -> named.matcher(read(ROOT.resolve(page))).results())
                         .map(found -> found.group(1))
                         .distinct())

@@ -25,6 +25,8 @@ import org.springframework.data.domain.PageImpl;
 import org.springframework.data.domain.PageRequest;
 import org.springframework.data.domain.Pageable;
 import org.springframework.data.domain.Sort;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests Spring's annotations with the manual's settings: cached results are reused, evicted ones are recomputed. */
 class CachedMethodsTest {
@@ -125,12 +127,32 @@ class CachedMethodsTest {
         public void forget(Pageable page) {}
     }
 
+    /** The example of docs/transactions.md. */
+    static class CountryNames {
+        private final Countries countries;
+
+        CountryNames(Countries countries) {
+            this.countries = countries;
+        }
+
+        @Cacheable("names")
+        public String name(String code) {
+            return countries.findById(code).orElseThrow().name;
+        }
+
+        @Transactional
+        @CacheEvict(cacheNames = "names", key = "#p0")
+        public void rename(String code, String name) {
+            countries.findById(code).orElseThrow().name = name;
+        }
+    }
+
     private static ConfigurableApplicationContext application;
     private static Shop shop;
 
     @BeforeAll
     static void start() throws IOException {
-        application = ManualApplication.start(Map.of(), Shop.class);
+        application = ManualApplication.start(Map.of(), Shop.class, CountryNames.class);
         shop = application.getBean(Shop.class);
         // The example itself has cached a quote.
         requireNonNull(application.getBean(CacheManager.class).getCache("quotes"))
@@ -212,5 +234,22 @@ class CachedMethodsTest {
         shop.forget(PageRequest.of(0, 2, Sort.by("price")));
         assertThat(shop.page(PageRequest.of(0, 2, Sort.by("price")))).containsExactly(CHEAP, DEAR);
         assertThat(shop.asked()).isEqualTo(asked + 2);
+    }
+
+    @Test
+    void onlyACommittedRenameIsVisible() {
+        application.getBean(Countries.class).save(new Country("nl", "Holland"));
+        CountryNames names = application.getBean(CountryNames.class);
+        assertThat(names.name("nl")).isEqualTo("Holland");
+
+        application.getBean(TransactionTemplate.class).executeWithoutResult(transaction -> {
+            names.rename("nl", "Uncommitted");
+            assertThat(names.name("nl")).isEqualTo("Uncommitted");
+            transaction.setRollbackOnly();
+        });
+        assertThat(names.name("nl")).isEqualTo("Holland");
+
+        names.rename("nl", "Netherlands");
+        assertThat(names.name("nl")).isEqualTo("Netherlands");
     }
 }

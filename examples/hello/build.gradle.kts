@@ -1,0 +1,17 @@
+// The same standalone project for Gradle: gradle run
+plugins {
+    application
+}
+
+repositories {
+    mavenLocal()
+    mavenCentral()
+}
+
+dependencies {
+    implementation("io.concordcache:concord-jcache-provider:0.4.0")
+}
+
+application {
+    mainClass = "Hello"
+}
