@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableList;
 import io.concordcache.raft.log.LogLines;
-import io.concordcache.raft.member.GrpcWarmup;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
@@ -296,7 +295,6 @@ class ApplicationObjectsTest {
     @Test
     @Tag("slow")
     void nothingIsServedInAnOutageAndEverythingAfterARestart(@TempDir Path directory) throws IOException {
-        GrpcWarmup.run();
         String address = RolesFixture.freeAddresses().get(0);
         URI server = URI.create("concord:local?durability=disk&members=" + address + "&directory=" + directory);
         try (ConcordCachingProvider provider = new ConcordCachingProvider()) {

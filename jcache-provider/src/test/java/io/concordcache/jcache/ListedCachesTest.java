@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.config.SettingsLoader;
-import io.concordcache.raft.member.GrpcWarmup;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
@@ -47,7 +46,6 @@ class ListedCachesTest {
 
     @Test
     void nodesListEachOthersCachesWhileTheStoreResponds() throws IOException {
-        GrpcWarmup.run();
         String address = RolesFixture.freeAddresses().get(0);
         CacheManager member = open("members=" + address);
         CacheManager client = open("servers=" + address + "&operation-timeout=2s&caches.carts.max-entries=5");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.operation.DeadlockAwareLock;
-import io.concordcache.raft.member.GrpcWarmup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -59,7 +58,6 @@ abstract class RolesFixture {
     @BeforeAll
     static void startNodes() throws IOException {
         provider = new ConcordCachingProvider();
-        GrpcWarmup.run();
         List<String> addresses = freeAddresses();
         members = startMembers(provider, addresses, "");
         client = provider.getCacheManager(

@@ -9,7 +9,6 @@ import io.concordcache.annotations.ComputeOnce;
 import io.concordcache.annotations.MethodKey;
 import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.jcache.ConcordCachingProvider;
-import io.concordcache.raft.member.GrpcWarmup;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.shard.ShardedCluster;
 import io.concordcache.raft.store.CacheStore;
@@ -155,7 +154,6 @@ class OutageTest {
     @ParameterizedTest
     @ValueSource(strings = {"member", "client"})
     void resultsComeFromTheMethodAndFailedChangesLeaveNothingStale(String role) throws IOException {
-        GrpcWarmup.run();
         addresses = freeAddresses();
         try (provider) {
             List<CacheManager> members = IntStream.range(0, 3).mapToObj(this::startMember).toList().stream()
@@ -214,7 +212,6 @@ class OutageTest {
     @Test
     void aShardThatIsDownAffectsOnlyItsKeys() throws IOException {
         List<String> items = IntStream.range(0, 30).mapToObj(i -> "item" + i).toList();
-        GrpcWarmup.run();
         try (ShardedCluster cluster = ShardedCluster.start("b");
                 provider) {
             String home = cluster.group("home").members().get(0).address();

@@ -1,11 +1,9 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.core.ShardState;
-import io.concordcache.raft.log.RatisLogging;
-import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.ratis.link.MemberChannels;
-import io.concordcache.raft.ratis.link.RatisVersion;
-import io.concordcache.raft.ratis.link.RelayRoutes;
+import io.concordcache.raft.link.LinkCompression;
+import io.concordcache.raft.link.MemberChannels;
+import io.concordcache.raft.link.RelayRoutes;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.Member;
@@ -37,8 +35,7 @@ public final class AdminClient implements AutoCloseable {
      * @throws StartException if no server responds within the operation timeout, or all reject this client
      */
     public static AdminClient connect(ClientSettings settings) {
-        RatisVersion.warnOnMismatch();
-        RatisLogging.quiet();
+
         return new AdminClient(settings, null);
     }
 

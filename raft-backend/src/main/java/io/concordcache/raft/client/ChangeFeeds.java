@@ -5,11 +5,11 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.link.MemberChannels;
+import io.concordcache.raft.link.ResponseMapper;
+import io.concordcache.raft.link.ResponseStream;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.near.BoundedStalenessCache;
-import io.concordcache.raft.ratis.link.MemberChannels;
-import io.concordcache.raft.ratis.link.ResponseMapper;
-import io.concordcache.raft.ratis.link.StreamFilter;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.Member;
@@ -17,6 +17,7 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StreamFilter;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -70,7 +71,7 @@ final class ChangeFeeds {
     private long checks;
 
     /** A stream that has responded, and so is known to its member. */
-    private record Source(MemberChannels.Stream stream, long streamId) {}
+    private record Source(ResponseStream stream, long streamId) {}
 
     ChangeFeeds(
             ServerPool servers,
@@ -226,7 +227,7 @@ final class ChangeFeeds {
         private final Set<Change.Kind> kinds;
         private final AppliedIndex told = new AppliedIndex();
         private final CompletableFuture<Void> opened = new CompletableFuture<>();
-        private volatile MemberChannels.@Nullable Stream stream;
+        private volatile @Nullable ResponseStream stream;
         /** Whether the listener is running, in which case a lag is not the member's fault. */
         private volatile boolean busy;
         /** When the stream was opened, until its first response; null afterwards. */
@@ -245,12 +246,13 @@ final class ChangeFeeds {
         /** Whether the feed has ended, and the next read of its near cache opens another. */
         private volatile boolean dropped;
 
+        private volatile String problem = "no member responds";
         private final AtomicLong idleChanges = new AtomicLong();
 
         /**
          * Confined to the checking thread: the stream that lagged at the last check, since when, and at which index.
          */
-        private MemberChannels.@Nullable Stream behind;
+        private @Nullable ResponseStream behind;
 
         private long behindSince;
         private long deliveredBefore;
@@ -275,6 +277,11 @@ final class ChangeFeeds {
         /** Completes with the first response; fails if the subscription is rejected. */
         CompletableFuture<Void> opened() {
             return opened;
+        }
+
+        /** Returns why the feed has not opened. */
+        String problem() {
+            return problem;
         }
 
         private synchronized void open() {
@@ -339,7 +346,7 @@ final class ChangeFeeds {
             long millis = Math.max(0, TimeUnit.NANOSECONDS.toMillis(reportsUntilNanos - System.nanoTime()));
             if (from != null && (index > told.get() || millis > 0)) {
                 reportsUpTo = index;
-                channels.requestProgress(from.stream, new Request.Progress(from.streamId, index, millis));
+                from.stream.requestProgress(new Request.Progress(from.streamId, index, millis));
             }
         }
 
@@ -348,7 +355,7 @@ final class ChangeFeeds {
          * partitioned. Returns whether the feed is connected, lags and has not advanced since the last check.
          */
         private boolean failOverIfStalled() {
-            MemberChannels.Stream now = stream;
+            ResponseStream now = stream;
             long upTo = told.get();
             long target =
                     wanted.updateAndGet(index -> Math.min(index, reads.seenIndex())); // a new cluster has a new log
@@ -387,7 +394,7 @@ final class ChangeFeeds {
         }
 
         private synchronized void deliver(long streamId, Response response) {
-            MemberChannels.Stream from = stream;
+            ResponseStream from = stream;
             if (ended || from == null) {
                 return;
             }
@@ -401,7 +408,9 @@ final class ChangeFeeds {
                 opened.completeExceptionally(failure);
                 return;
             }
-            if (response instanceof Response.Evicted evicted) {
+            if (failure != null) {
+                problem = String.valueOf(failure.getMessage());
+            } else if (response instanceof Response.Evicted evicted) {
                 Change change = new Change(Change.Kind.EVICTED, cacheId, Bytes.EMPTY, null, null, evicted.lastStamp());
                 for (long i = 0; i < evicted.count(); i++) {
                     listener.changed(change);
@@ -464,7 +473,7 @@ final class ChangeFeeds {
             interruptedBefore = opened.isDone();
             try {
                 scheduler.execute(
-                        () -> servers.streamFailed(asked)); // it writes to sockets, and this is gRPC's event loop
+                        () -> servers.streamFailed(asked)); // it writes to sockets, and this may be a reader thread
                 long pause = servers.isInOutage() ? OUTAGE_PAUSE_MILLIS : ServerPool.PAUSE_MILLIS;
                 var unused = scheduler.schedule(this::open, pause, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
@@ -476,7 +485,7 @@ final class ChangeFeeds {
         private synchronized void forgetLog() {
             deliveredStamp = 0; // the new leader's clock may be behind
             logGeneration = servers.logGeneration();
-            MemberChannels.Stream old = stream;
+            ResponseStream old = stream;
             if (!ended && old != null && member != null && !servers.isAdvertised(member)) {
                 stream = null;
                 told.advanceTo(-1);

@@ -1,9 +1,9 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.core.FeatureLevel;
-import io.concordcache.raft.ratis.link.MemberChannels;
-import io.concordcache.raft.ratis.link.NotSentException;
-import io.concordcache.raft.ratis.link.ResponseMapper;
+import io.concordcache.raft.link.MemberChannels;
+import io.concordcache.raft.link.NotSentException;
+import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Member;

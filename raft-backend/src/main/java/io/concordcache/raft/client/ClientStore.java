@@ -19,13 +19,12 @@ import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
 import io.concordcache.raft.core.Stamp;
-import io.concordcache.raft.log.RatisLogging;
-import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.ratis.link.MemberChannels;
-import io.concordcache.raft.ratis.link.RatisVersion;
-import io.concordcache.raft.ratis.link.RefusedLinkException;
-import io.concordcache.raft.ratis.link.RelayRoutes;
-import io.concordcache.raft.ratis.link.ResponseMapper;
+import io.concordcache.raft.link.LinkCompression;
+import io.concordcache.raft.link.MemberChannels;
+import io.concordcache.raft.link.MemberStreams;
+import io.concordcache.raft.link.RefusedLinkException;
+import io.concordcache.raft.link.RelayRoutes;
+import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.CacheStore;
@@ -64,12 +63,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -84,15 +80,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.Handler {
 
-    /** How many chunks of a backup may be in flight. */
-    private static final int AHEAD = 8;
-    /**
-     * The timeouts for the first chunk of a backup, before which the member writes its whole state, and for each later
-     * one.
-     */
-    private static final long COPY_SECONDS = 600;
-
-    private static final long CHUNK_SECONDS = 60;
     private static final long CACHES_PROBE_MILLIS = 500;
     private static final int IDLE_REFRESH_INTERVALS = 4;
 
@@ -111,6 +98,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     private final GroupCommit commit;
     private final WritePipeline writes;
     private final RemoteReader reads;
+    private final BulkReader bulkReads;
     private final ChangeFeeds feeds;
     private final ReadBatcher joined;
     private final NearCacheReader.Context readerContext;
@@ -179,15 +167,14 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     }
 
     private static ClientStore connect(ClientSettings settings, @Nullable String shard, @Nullable ClientStore home) {
-        RatisVersion.warnOnMismatch();
-        RatisLogging.quiet();
+
         FatalErrors errors = home == null ? new FatalErrors() : home.errors;
         ClientStore store = StoreThreads.ownedBy(errors, () -> new ClientStore(settings, errors, shard, home));
         String who = "a client of " + (shard == null ? "" : "shard '" + shard + "' of ") + "cluster '"
                 + settings.clusterName() + "'";
         try {
             store.servers.refresh(settings.operationTimeout());
-            var unused = store.caches();
+            store.checkServerRelease(store.caches());
             store.scheduleMemberRefresh();
             store.log.started(
                     who,
@@ -249,6 +236,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
                 breaker);
         writes = new WritePipeline(commit, settings.limits(), settings.operationTimeout(), observers);
         reads = new RemoteReader(servers, settings.operationTimeout());
+        bulkReads = new BulkReader(servers, channels, settings.operationTimeout());
         servers.onLoadStamp(reads::recordLoadStamp);
         HitReporter reporter = new HitReporter(servers, channels, scheduler);
         lease = settings.readLease().isZero()
@@ -280,6 +268,19 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
                 counters,
                 settings.operationTimeout());
         commit.start();
+    }
+
+    /** Fails at the start instead of at the first stream. Servers that understand this probe also serve streams on links. */
+    private void checkServerRelease(List<CacheInfo> caches) {
+        if (MemberStreams.supportsOlderMembers()) {
+            return;
+        }
+        Member asked = servers.current();
+        if (channels.call(asked, Request.CachesProbe.of(caches), operationTimeout())
+                .handle((response, failure) -> ResponseMapper.isNotUnderstood(response))
+                .join()) {
+            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, MemberStreams.tooOldMessage(asked));
+        }
     }
 
     private MemberChannels.Listener connectionListener(ServerPool servers, @Nullable ClientLease lease) {
@@ -441,91 +442,13 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     public Iterator<Bytes> keys(long cacheId, ReadLevel level) {
         checkOpen();
         Runnable checkAvailable = availability(level);
-        List<Bytes> all = new ArrayList<>();
-        CompletableFuture<@Nullable StoreException> end = new CompletableFuture<>();
-        Member asked = servers.current();
-        MemberChannels.Stream[] stream = new MemberChannels.Stream[1];
-        stream[0] = channels.stream(
-                asked,
-                new Request.Keys(cacheId, level, reads.minIndex(level)),
-                response -> {
-                    StoreException failure = ResponseMapper.toException(response);
-                    if (failure != null) {
-                        end.complete(failure);
-                    } else if (response instanceof Response.Keys some) {
-                        all.addAll(some.keys());
-                        stream[0].request(1);
-                    }
-                },
-                failure -> end.complete(
-                        failure == null
-                                ? null
-                                : new StoreUnavailableException("not read: " + asked + " does not respond", failure)));
-        stream[0].request(2);
-        StoreException failure;
-        try {
-            failure = CircuitBreaker.<@Nullable StoreException>poll(
-                    end, settings.operationTimeout().toNanos(), checkAvailable);
-        } catch (StoreUnavailableException e) {
-            failure = e;
-        } catch (TimeoutException | ExecutionException e) {
-            failure = new StoreUnavailableException("not read: timed out waiting for the keys from " + asked, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            failure = new StoreUnavailableException("not read: interrupted", e);
-        }
-        if (failure != null) {
-            stream[0].close();
-            if (failure instanceof StoreUnavailableException) {
-                servers.streamFailed(asked);
-            }
-            throw failure;
-        }
-        return all.iterator();
+        return bulkReads.keys(new Request.Keys(cacheId, level, reads.minIndex(level)), checkAvailable);
     }
 
     @Override
     public void copyTo(OutputStream out) throws IOException {
         checkOpen();
-        Member asked = servers.current();
-        // Holds responses, and finally an Optional of the failure.
-        BlockingQueue<Object> answers = new LinkedBlockingQueue<>();
-        try (MemberChannels.Stream stream = channels.stream(
-                asked, new Request.Backup(), answers::add, failure -> answers.add(Optional.ofNullable(failure)))) {
-            stream.request(AHEAD);
-            Object answer = next(answers, COPY_SECONDS, asked);
-            while (answer instanceof Response response) {
-                StoreException refused = ResponseMapper.toException(response);
-                if (refused != null) {
-                    throw refused;
-                }
-                if (response instanceof Response.BackupChunk chunk) {
-                    out.write(chunk.bytes().unwrap());
-                }
-                stream.request(1);
-                answer = next(answers, CHUNK_SECONDS, asked);
-            }
-            if (answer instanceof Optional<?> failure && failure.isPresent()) {
-                throw new StoreUnavailableException(
-                        "backup failed: " + asked + " stopped responding", (Throwable) failure.get());
-            }
-        } catch (StoreUnavailableException e) {
-            servers.streamFailed(asked);
-            throw e;
-        }
-    }
-
-    private static Object next(BlockingQueue<Object> answers, long seconds, Member asked) {
-        try {
-            Object answer = answers.poll(seconds, TimeUnit.SECONDS);
-            if (answer == null) {
-                throw new StoreUnavailableException("backup failed: no data for " + seconds + " s from " + asked);
-            }
-            return answer;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StoreUnavailableException("backup failed: interrupted", e);
-        }
+        bulkReads.copyTo(out);
     }
 
     private List<Response.SizedCache> sizedCaches() {
@@ -674,7 +597,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
             feed.close();
             throw e.getCause() instanceof StoreException failure
                     ? Answers.rethrown(failure)
-                    : new StoreUnavailableException("not subscribed: no member responds", e);
+                    : new StoreUnavailableException("not subscribed: " + feed.problem(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             feed.close();

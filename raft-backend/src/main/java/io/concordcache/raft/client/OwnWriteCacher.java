@@ -7,7 +7,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.ratis.link.ResponseMapper;
+import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;

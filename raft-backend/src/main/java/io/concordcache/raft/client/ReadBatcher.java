@@ -4,7 +4,7 @@ import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.lease.SubLeases;
-import io.concordcache.raft.ratis.link.MemberChannels;
+import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreUnavailableException;

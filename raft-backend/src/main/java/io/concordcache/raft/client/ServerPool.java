@@ -1,10 +1,10 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.commit.CircuitBreaker;
+import io.concordcache.raft.link.MemberChannels;
+import io.concordcache.raft.link.RefusedLinkException;
+import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.link.MemberChannels;
-import io.concordcache.raft.ratis.link.RefusedLinkException;
-import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;

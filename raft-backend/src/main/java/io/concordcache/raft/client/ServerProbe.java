@@ -1,9 +1,9 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.commit.CircuitBreaker;
+import io.concordcache.raft.link.MemberChannels;
+import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.log.Causes;
-import io.concordcache.raft.ratis.link.MemberChannels;
-import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Request;

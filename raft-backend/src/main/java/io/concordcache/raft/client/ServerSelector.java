@@ -1,8 +1,8 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.ratis.link.MemberChannels;
-import io.concordcache.raft.ratis.link.RefusedLinkException;
-import io.concordcache.raft.ratis.link.ResponseMapper;
+import io.concordcache.raft.link.MemberChannels;
+import io.concordcache.raft.link.RefusedLinkException;
+import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;

@@ -1,7 +1,6 @@
 package io.concordcache.raft.node;
 
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.link.RatisTimers;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -63,11 +62,11 @@ final class LibraryThreads {
             }
             synchronized (registry) {
                 if (isEmpty.getAsBoolean()) {
-                    RatisTimers.stop();
+                    StoreFactories.MEMBERS.stopTimers();
                 }
             }
             boolean unused = await(
-                    thread -> thread.getContextClassLoader() == LIBRARY && RatisTimers.isTimer(thread),
+                    thread -> thread.getContextClassLoader() == LIBRARY && StoreFactories.MEMBERS.isTimer(thread),
                     isEmpty,
                     deadline);
         } catch (InterruptedException e) {

@@ -1,12 +1,9 @@
 package io.concordcache.raft.node;
 
 import io.concordcache.raft.management.StoreBean;
-import io.concordcache.raft.member.MemberStore;
-import io.concordcache.raft.ratis.link.NettyThreadLocals;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.StoreSettings;
-import io.concordcache.raft.shard.ShardClients;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StartException;
 import java.lang.ref.WeakReference;
@@ -156,7 +153,7 @@ public final class NodeRegistry {
                     NODES.remove(place);
                 }
                 closed.complete(true);
-                NettyThreadLocals.release();
+                StoreFactories.MEMBERS.releaseThreadLocals();
             }
             if (running != null) {
                 LibraryThreads.awaitEnd(NODES, NodeRegistry::isEmpty);
@@ -172,8 +169,8 @@ public final class NodeRegistry {
      */
     public static CacheStore openPrivateStore(StoreSettings settings) {
         return settings instanceof MemberSettings member
-                ? MemberStore.start(member)
-                : ShardClients.connect((ClientSettings) settings);
+                ? StoreFactories.MEMBERS.start(member)
+                : StoreFactories.CLIENTS.connect((ClientSettings) settings);
     }
 
     /**
@@ -212,7 +209,7 @@ public final class NodeRegistry {
             node.close();
             throw e;
         } finally {
-            NettyThreadLocals.release();
+            StoreFactories.MEMBERS.releaseThreadLocals();
         }
     }
 

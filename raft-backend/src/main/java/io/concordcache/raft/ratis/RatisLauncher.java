@@ -1,7 +1,8 @@
 package io.concordcache.raft.ratis;
 
+import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.membership.Membership;
-import io.concordcache.raft.ratis.link.LinkCompression;
+import io.concordcache.raft.ratis.link.GrpcService;
 import io.concordcache.raft.ratis.link.MemberAuthenticator;
 import io.concordcache.raft.ratis.link.PortThreads;
 import io.concordcache.raft.ratis.link.RaftPeers;
@@ -70,7 +71,7 @@ public final class RatisLauncher {
                 new LinkServer(settings.clusterName(), handler, compression, tls, members, stateMachine.logMemory());
         parameters.put(HookedRpcType.HOOKS, hooks, HookedRpcType.Hooks.class);
         parameters.put(HookedRpcType.LINKS, links, LinkServer.class);
-        GrpcServices.Customizer streams = RpcService.on(settings.clusterName(), handler, tls, members);
+        GrpcServices.Customizer streams = GrpcService.on(settings.clusterName(), handler, tls, members);
         PortThreads threads = new PortThreads();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,

@@ -1,14 +1,12 @@
 package io.concordcache.raft.shard;
 
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.client.RoutingClientFactory;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.shard.route.ShardConnector;
-import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
-import java.util.List;
 
 /** Opens the stores of a cluster that may have several shards. */
 public final class ShardClients {
@@ -20,16 +18,11 @@ public final class ShardClients {
      * @throws StartException if no server of the home shard responds, or they reject this client
      */
     public static RoutingStore connect(ClientSettings settings) {
-        ClientStore home = ClientStore.connect(settings);
-        return new RoutingStore(home, shard -> home.connectShard(shard.name(), servers(shard)));
+        return new RoutingClientFactory().connect(settings);
     }
 
     /** Returns a connector with which a server reaches the other shards, as a client with its own certificate. */
     public static ShardConnector connectorOf(MemberSettings member) {
         return new ServerConnector(member);
-    }
-
-    private static List<Member> servers(Topology.Shard shard) {
-        return shard.servers().stream().map(Member::parse).toList();
     }
 }

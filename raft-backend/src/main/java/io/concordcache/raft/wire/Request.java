@@ -325,6 +325,42 @@ public sealed interface Request {
         }
     }
 
+    /** Controls the stream that the id of its frame names. */
+    sealed interface StreamControl {}
+
+    /**
+     * Opens a stream on a link. Its responses repeat the id of this frame, and end with {@link Response.Done} or {@link Response.Failed}.
+     *
+     * @param request a {@link Keys}, {@link Subscribe} or {@link Backup}
+     * @param needsValues whether changes must include their entries
+     * @param filter null unless it is a change stream
+     * @param window the initial credit in bytes. The member pauses when its responses have used it up; the last may exceed it
+     */
+    record OpenStream(
+            Request request, boolean needsValues, @Nullable StreamFilter filter, long window)
+            implements Request, StreamControl {
+        @Override
+        public void needs(Needs needs) {
+            request.needs(needs);
+        }
+    }
+
+    /** Adds to the credit of a stream, after the caller has consumed responses of this size. Has no response. */
+    record StreamCredit(long bytes) implements Request, StreamControl {
+        @Override
+        public void needs(Needs needs) {
+            // open to all: it affects only the caller's own stream
+        }
+    }
+
+    /** Ends a stream early. Has no response. */
+    record CancelStream() implements Request, StreamControl {
+        @Override
+        public void needs(Needs needs) {
+            // open to all: it affects only the caller's own stream
+        }
+    }
+
     /** Lists the keys of a cache, as a stream of {@link Response.Keys}. */
     record Keys(long cacheId, ReadLevel level, long minIndex) implements Request {
         @Override
@@ -343,7 +379,7 @@ public sealed interface Request {
 
     /**
      * Asks a filtered change stream to report its log index now, and after every log entry until it has reached the
-     * index and the time has passed. Sent on that stream's connection, as a stream without responses.
+     * index and the time has passed. Sent on that stream's connection.
      */
     record Progress(long streamId, long index, long millis) implements Request {
         @Override

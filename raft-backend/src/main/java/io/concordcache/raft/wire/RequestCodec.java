@@ -10,11 +10,13 @@ import static io.concordcache.raft.wire.FieldCodec.writeMember;
 import static io.concordcache.raft.wire.FieldCodec.writeOptional;
 
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Change;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.ShardChange;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +81,10 @@ public final class RequestCodec {
         RELAY,
         PREVIEW_RECOVERY,
         PREVIEW_REMOVAL,
-        STARTING
+        STARTING,
+        OPEN_STREAM,
+        STREAM_CREDIT,
+        CANCEL_STREAM
     }
 
     private RequestCodec() {}
@@ -110,6 +115,11 @@ public final class RequestCodec {
         }
         out.writeByte(VERSION);
         out.writeString(cluster);
+        writeRequest(out, request);
+        return out.written();
+    }
+
+    private static void writeRequest(ByteWriter out, Request request) {
         if (request instanceof Request.Probe probe) {
             EnumCodec.write(out, probe.wantsClients() ? RequestTag.PROBE_WITH_CLIENTS : RequestTag.PROBE);
             writeOptional(out, probe.from(), RequestCodec::writePeerIdentity);
@@ -241,13 +251,20 @@ public final class RequestCodec {
             out.writeVarLong(fetch.term());
             out.writeVarLong(fetch.index());
             out.writeVarLong(fetch.offset());
+        } else if (request instanceof Request.OpenStream open) {
+            EnumCodec.write(out, RequestTag.OPEN_STREAM);
+            writeOpenStream(out, open);
+        } else if (request instanceof Request.StreamCredit credit) {
+            EnumCodec.write(out, RequestTag.STREAM_CREDIT);
+            out.writeVarLong(credit.bytes());
+        } else if (request instanceof Request.CancelStream) {
+            EnumCodec.write(out, RequestTag.CANCEL_STREAM);
         } else if (request instanceof Request.Token token) {
             EnumCodec.write(out, RequestTag.TOKEN);
             out.writeString(token.text());
         } else {
             throw new IllegalStateException("no codec for request " + request.getClass());
         }
-        return out.written();
     }
 
     private static int entryCapacity(Request request) {
@@ -292,13 +309,13 @@ public final class RequestCodec {
                     + VERSION + ": use the same release of Concord on both sides");
         }
         String cluster = in.readString();
-        Request request = readRequest(in);
+        Request request = readRequest(in, EnumCodec.read(in, RequestTag.values(), "request"));
         in.expectEnd();
         return new DecodedRequest(cluster, request, trace, envelope);
     }
 
-    private static Request readRequest(ByteReader in) {
-        return switch (EnumCodec.read(in, RequestTag.values(), "request")) {
+    private static Request readRequest(ByteReader in, RequestTag tag) {
+        return switch (tag) {
             case PROBE -> new Request.Probe(readOptional(in, RequestCodec::readPeerIdentity));
             case PROBE_WITH_CLIENTS -> new Request.Probe(readOptional(in, RequestCodec::readPeerIdentity), true);
             case POSITION -> new Request.Position(in.readString());
@@ -357,8 +374,38 @@ public final class RequestCodec {
             case SNAPSHOT -> new Request.Snapshot(in.readString());
             case BACKUP -> new Request.Backup();
             case FETCH -> new Request.Fetch(in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readVarLong());
+            case OPEN_STREAM -> readOpenStream(in);
+            case STREAM_CREDIT -> new Request.StreamCredit(in.readVarLong());
+            case CANCEL_STREAM -> new Request.CancelStream();
             case TOKEN -> new Request.Token(in.readString());
         };
+    }
+
+    private static void writeOpenStream(ByteWriter out, Request.OpenStream open) {
+        writeRequest(out, open.request());
+        out.writeByte(open.needsValues() ? 1 : 0);
+        writeOptional(out, open.filter(), (to, filter) -> {
+            to.writeLong(filter.streamId());
+            writeList(to, filter.kinds().stream().sorted().toList(), EnumCodec::write);
+            to.writeByte(filter.countsEvictions() ? 1 : 0);
+        });
+        out.writeVarLong(open.window());
+    }
+
+    private static Request.OpenStream readOpenStream(ByteReader in) {
+        RequestTag tag = EnumCodec.read(in, RequestTag.values(), "request");
+        if (tag != RequestTag.KEYS && tag != RequestTag.SUBSCRIBE && tag != RequestTag.BACKUP) {
+            throw new CorruptDataException("a request of kind " + tag + " has no stream");
+        }
+        return new Request.OpenStream(
+                readRequest(in, tag), in.readByte() != 0, readOptional(in, RequestCodec::readFilter), in.readVarLong());
+    }
+
+    private static StreamFilter readFilter(ByteReader in) {
+        return new StreamFilter(
+                in.readLong(),
+                Set.copyOf(readList(in, from -> EnumCodec.read(from, Change.Kind.values(), "change"))),
+                in.readByte() != 0);
     }
 
     private static void writeRead(ByteWriter out, Request.Read read) {

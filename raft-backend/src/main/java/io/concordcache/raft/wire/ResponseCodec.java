@@ -103,6 +103,19 @@ public final class ResponseCodec {
         return 0;
     }
 
+    /** Returns an upper bound on the encoded size of a stream's message, apart from the text of a failure. */
+    public static long streamedSizeBound(Response response) {
+        if (response instanceof Response.Keys some) {
+            return SMALL
+                    + some.keys().stream()
+                            .mapToLong(key -> (long) Long.BYTES + key.length())
+                            .sum();
+        }
+        return response instanceof Response.BackupChunk chunk
+                ? (long) SMALL + chunk.bytes().length()
+                : Math.max(SMALL, sizeBound(response));
+    }
+
     /** Returns an upper bound on the encoded size of a change, which also approximates its heap use. */
     public static long sizeBound(Change change) {
         return CHANGE_OVERHEAD + change.key().length() + sizeBound(change.before()) + sizeBound(change.after());

@@ -168,6 +168,9 @@ class NeedsTest {
         all.put(new Request.Recover(), List.of("cluster"));
         all.put(new Request.PreviewRecovery(), List.of("cluster"));
         all.put(new Request.PreviewRemoval("a"), List.of("cluster"));
+        all.put(new Request.OpenStream(new Request.Backup(), true, null, 1), List.of("cluster"));
+        all.put(new Request.StreamCredit(1), List.of());
+        all.put(new Request.CancelStream(), List.of());
         all.put(new Request.Starting(member), List.of("cluster"));
         all.put(new Request.ReplaceVoter("a"), List.of("cluster"));
         all.put(new Request.Snapshot("a"), List.of("cluster"));

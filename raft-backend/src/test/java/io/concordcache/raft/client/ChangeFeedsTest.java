@@ -2,19 +2,24 @@ package io.concordcache.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.link.Handshake;
+import io.concordcache.raft.link.LinkCompression;
+import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.TextCache;
-import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
+import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,8 +57,7 @@ class ChangeFeedsTest {
             survivor.setSoTimeout(10_000);
             for (boolean isStream = false; !isStream; ) {
                 try (Socket connection = survivor.accept()) {
-                    isStream = new String(connection.getInputStream().readNBytes(3), StandardCharsets.US_ASCII)
-                            .equals("PRI");
+                    isStream = opensStream(connection);
                 }
             }
             feeds.close();
@@ -81,8 +85,7 @@ class ChangeFeedsTest {
             while (streams < 2) {
                 Socket connection = silent.accept();
                 accepted.add(connection);
-                String start = new String(connection.getInputStream().readNBytes(3), StandardCharsets.US_ASCII);
-                streams += start.equals("PRI") ? 1 : 0; // the others are links for calls
+                streams += opensStream(connection) ? 1 : 0; // the others are links for calls
             }
 
             assertThat(feed.opened()).isNotDone();
@@ -92,6 +95,17 @@ class ChangeFeedsTest {
             for (Socket connection : accepted) {
                 connection.close();
             }
+        }
+    }
+
+    private static boolean opensStream(Socket connection) throws IOException {
+        DataInputStream in = new DataInputStream(connection.getInputStream());
+        try {
+            in.skipNBytes(Handshake.magic().length);
+            ByteBuffer frame = ByteBuffer.wrap(in.readNBytes(in.readInt()));
+            return RequestCodec.decode(frame.position(1 + Long.BYTES).slice()).request() instanceof Request.OpenStream;
+        } catch (EOFException | SocketException e) {
+            return false;
         }
     }
 }

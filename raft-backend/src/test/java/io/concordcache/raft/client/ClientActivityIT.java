@@ -5,10 +5,10 @@ import static io.concordcache.raft.member.TextCache.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.link.LinkCompression;
+import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.TextCache;
-import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.EntryReader;

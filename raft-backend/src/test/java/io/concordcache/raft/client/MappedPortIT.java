@@ -11,11 +11,11 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.link.LinkCompression;
+import io.concordcache.raft.link.MemberChannels;
+import io.concordcache.raft.link.ResponseStream;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.TextCache;
-import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.ratis.link.MemberChannels;
-import io.concordcache.raft.ratis.link.StreamFilter;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.RecordCopier;
@@ -26,6 +26,7 @@ import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.StreamFilter;
 import java.io.ByteArrayOutputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -242,14 +243,14 @@ class MappedPortIT {
         try (TcpForwarder balancer = new TcpForwarder(listening.get(follower));
                 MemberChannels channels = new MemberChannels(
                         TcpForwarder.CLIENT_CLUSTER, LinkCompression.OFF, null, null, Traces.none())) {
-            MemberChannels.Stream stream = channels.subscribe(
+            ResponseStream stream = channels.subscribe(
                     balancer.address(), cache, false, new StreamFilter(7, Set.of(), false), heard::add, failure -> {});
             stream.request(2);
             await().until(() -> heard.size() == 1);
             balancer.switchTo(listening.get(leader));
             channels.reconnectStreams(balancer.address());
 
-            channels.requestProgress(stream, new Request.Progress(7, Long.MAX_VALUE, 0));
+            stream.requestProgress(new Request.Progress(7, Long.MAX_VALUE, 0));
             TextCache.put(cluster.follower(), cache, "k", "v");
 
             await().until(() -> heard.size() == 2);

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.ratis.link.Link;
-import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.ratis.link.MemberChannels;
+import io.concordcache.raft.link.Link;
+import io.concordcache.raft.link.LinkCompression;
+import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.wire.Request;

@@ -2,8 +2,8 @@ package io.concordcache.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.ratis.link.MemberChannels;
+import io.concordcache.raft.link.LinkCompression;
+import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.commit.StoreThreads;
+import io.concordcache.raft.link.Link;
+import io.concordcache.raft.link.LinkCompression;
+import io.concordcache.raft.link.RawPeer;
+import io.concordcache.raft.link.RefusedLinkException;
 import io.concordcache.raft.log.LogLines;
-import io.concordcache.raft.ratis.link.Link;
-import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.ratis.link.RawPeer;
-import io.concordcache.raft.ratis.link.RefusedLinkException;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;

@@ -3,8 +3,8 @@ package io.concordcache.raft.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordcache.raft.ratis.link.Link;
-import io.concordcache.raft.ratis.link.RawPeer;
+import io.concordcache.raft.link.Link;
+import io.concordcache.raft.link.RawPeer;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;

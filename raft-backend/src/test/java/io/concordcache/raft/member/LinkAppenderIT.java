@@ -2,7 +2,7 @@ package io.concordcache.raft.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.ratis.link.Link;
+import io.concordcache.raft.link.Link;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
-import io.concordcache.raft.ratis.link.Link;
+import io.concordcache.raft.link.Link;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.SizeLimits;

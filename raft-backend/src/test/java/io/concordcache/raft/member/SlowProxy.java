@@ -1,6 +1,6 @@
 package io.concordcache.raft.member;
 
-import io.concordcache.raft.ratis.link.RawPeer;
+import io.concordcache.raft.link.RawPeer;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.Member;

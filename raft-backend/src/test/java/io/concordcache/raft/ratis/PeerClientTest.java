@@ -12,7 +12,7 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.ratis.link.LinkCompression;
+import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.wire.Request;

@@ -31,6 +31,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +97,14 @@ class RpcCodecTest {
                 new Request.Export(-7, 3, null),
                 new Request.Export(-7, 3, KEY),
                 new Request.Recover(),
+                new Request.OpenStream(new Request.Backup(), true, null, 1),
+                new Request.OpenStream(
+                        new Request.Subscribe(3),
+                        false,
+                        new StreamFilter(7, Set.of(Change.Kind.CREATED), true),
+                        1 << 20),
+                new Request.StreamCredit(5),
+                new Request.CancelStream(),
                 new Request.PreviewRecovery(),
                 new Request.PreviewRemoval("m"),
                 new Request.Starting(new Member("m", "h", 1)),

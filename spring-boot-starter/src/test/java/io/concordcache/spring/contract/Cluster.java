@@ -6,7 +6,6 @@ import static io.concordcache.spring.contract.Waits.result;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.cluster.Disks;
-import io.concordcache.raft.member.GrpcWarmup;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
@@ -27,10 +26,6 @@ import java.util.stream.Stream;
 final class Cluster implements AutoCloseable {
     /** Short, since tests wait for it to pass. It also bounds the start of a client. */
     static final String SHORT_TIMEOUT = "concord.operation-timeout=2s";
-
-    static {
-        GrpcWarmup.run();
-    }
 
     private final String more;
     private final Path directory;

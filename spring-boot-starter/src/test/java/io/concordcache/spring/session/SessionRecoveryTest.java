@@ -9,7 +9,6 @@ import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.backup.Backup;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.member.GrpcWarmup;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
 import io.concordcache.raft.store.StoreUnavailableException;
@@ -105,7 +104,6 @@ class SessionRecoveryTest {
     }
 
     private WebApplicationContextRunner client() {
-        GrpcWarmup.run();
         return application().withPropertyValues("concord.servers=" + address, "concord.operation-timeout=2s");
     }
 

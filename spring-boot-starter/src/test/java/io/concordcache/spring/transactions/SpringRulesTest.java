@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.jcache.DeferredInvalidations;
-import io.concordcache.raft.member.GrpcWarmup;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.transactions.StoreRole;
 import java.io.IOException;
@@ -45,7 +44,6 @@ class SpringRulesTest {
             ConcordCachingProvider provider = new ConcordCachingProvider();
             opened.push(provider);
             SpringMethods client;
-            GrpcWarmup.run();
             try (LocalCluster server = LocalCluster.start(1)) {
                 URI uri = URI.create("concord://" + server.members().get(0).address() + "?operation-timeout=2s");
                 client = startContext(provider.getCacheManager(uri, null).unwrap(ConcordCacheManager.class))

@@ -1,6 +1,9 @@
 package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.link.MemberChannels;
+import io.concordcache.raft.link.NotSentException;
+import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.member.memory.PeerDataLimits;
 import io.concordcache.raft.member.replica.MemberSnapshots;
 import io.concordcache.raft.member.replica.Replica;
@@ -9,9 +12,6 @@ import io.concordcache.raft.membership.AdmissionPolicy;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.lease.ClientLeaseManager;
-import io.concordcache.raft.ratis.link.MemberChannels;
-import io.concordcache.raft.ratis.link.NotSentException;
-import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.ClusterAdmin;

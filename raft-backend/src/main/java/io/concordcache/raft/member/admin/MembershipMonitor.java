@@ -2,6 +2,8 @@ package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.link.MemberChannels;
+import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.identity.ClusterIdGuard;
 import io.concordcache.raft.member.identity.IdentityFile;
@@ -19,8 +21,6 @@ import io.concordcache.raft.membership.ProbeResults;
 import io.concordcache.raft.membership.RecoveryPolicy;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.Voters;
-import io.concordcache.raft.ratis.link.MemberChannels;
-import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;

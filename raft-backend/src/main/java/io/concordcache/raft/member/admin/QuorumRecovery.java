@@ -1,5 +1,7 @@
 package io.concordcache.raft.member.admin;
 
+import io.concordcache.raft.link.MemberChannels;
+import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.member.replica.ReplicaSupervisor;
@@ -7,8 +9,6 @@ import io.concordcache.raft.membership.MembershipDecider;
 import io.concordcache.raft.membership.ProbeResults;
 import io.concordcache.raft.membership.RecoveryPolicy;
 import io.concordcache.raft.ratis.RatisMember;
-import io.concordcache.raft.ratis.link.MemberChannels;
-import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;

@@ -1,9 +1,9 @@
 package io.concordcache.raft.member.identity;
 
+import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.membership.Decision;
 import io.concordcache.raft.membership.LogPosition;
 import io.concordcache.raft.membership.Membership;
-import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.ratis.storage.StartupChecks;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;

@@ -1,10 +1,10 @@
 package io.concordcache.raft.member.identity;
 
+import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.IncarnationChooser;
 import io.concordcache.raft.membership.LogPosition;
 import io.concordcache.raft.ratis.RatisMember;
-import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.ratis.storage.Directories;
 import io.concordcache.raft.ratis.storage.StartupChecks;
 import io.concordcache.raft.settings.ClusterSettings;

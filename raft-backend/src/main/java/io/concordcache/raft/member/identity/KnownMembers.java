@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.identity;
 
+import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.ratis.link.MemberAuthenticator;
-import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Request;

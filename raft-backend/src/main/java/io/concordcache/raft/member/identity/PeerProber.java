@@ -1,8 +1,8 @@
 package io.concordcache.raft.member.identity;
 
+import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.membership.ProbeResults;
-import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;

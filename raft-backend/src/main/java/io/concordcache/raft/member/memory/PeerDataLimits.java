@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.memory;
 
-import io.concordcache.raft.ratis.link.MemberChannels;
-import io.concordcache.raft.ratis.link.ResponseMapper;
+import io.concordcache.raft.link.MemberChannels;
+import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;

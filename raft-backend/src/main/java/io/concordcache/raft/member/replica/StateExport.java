@@ -4,9 +4,9 @@ import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.link.ResponseMapper;
-import io.concordcache.raft.ratis.link.RpcService;
+import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Response;
@@ -113,7 +113,7 @@ public final class StateExport {
     }
 
     /** Sends a copy as fast as the connection accepts it. Returns at once. */
-    public void stream(RpcService.Sink sink) {
+    public void stream(StreamSink sink) {
         FileSender sending = new FileSender(sink);
         sink.onReady(sending::send);
         sink.onCancel(sending::close);
@@ -121,11 +121,11 @@ public final class StateExport {
     }
 
     private static final class FileSender {
-        private final RpcService.Sink sink;
+        private final StreamSink sink;
         private @Nullable Path file;
         private @Nullable InputStream in;
 
-        FileSender(RpcService.Sink sink) {
+        FileSender(StreamSink sink) {
             this.sink = sink;
         }
 

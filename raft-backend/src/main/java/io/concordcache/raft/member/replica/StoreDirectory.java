@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.replica;
 
+import io.concordcache.raft.files.PrivateFiles;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.log.PrivateFiles;
 import io.concordcache.raft.ratis.log.RetainedFiles;
 import io.concordcache.raft.ratis.storage.Directories;
 import io.concordcache.raft.store.StartException;

@@ -3,15 +3,15 @@ package io.concordcache.raft.member.rpc;
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.core.Change;
+import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.link.ResponseMapper;
-import io.concordcache.raft.ratis.link.RpcService;
-import io.concordcache.raft.ratis.link.StreamFilter;
+import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
+import io.concordcache.raft.wire.StreamFilter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,7 +45,7 @@ final class ChangeStream implements ChangeListener {
      * The limits that all streams of a member share.
      *
      * @param maxEntryBytes the changes of a log entry that exceed this size are reported as missed
-     * @param inFlight a permit for each byte of large messages that the transport holds, outside the heap; at least
+     * @param inFlight a permit for each byte of large messages that the transport holds; at least
      *     {@code maxEntryBytes}
      */
     record Limits(long maxEntryBytes, Semaphore inFlight) {}
@@ -64,7 +64,7 @@ final class ChangeStream implements ChangeListener {
     }
 
     private final long cacheId;
-    private final RpcService.Sink sink;
+    private final StreamSink sink;
     private final Runnable check;
     private final Limits limits;
     private final Collection<ChangeStream> activeStreams;
@@ -95,8 +95,7 @@ final class ChangeStream implements ChangeListener {
     private volatile long oldestIndex;
 
     /** Creates a stream whose {@code check} throws once the client is no longer authorized to receive the changes. */
-    ChangeStream(
-            long cacheId, RpcService.Sink sink, Runnable check, Limits limits, Collection<ChangeStream> activeStreams) {
+    ChangeStream(long cacheId, StreamSink sink, Runnable check, Limits limits, Collection<ChangeStream> activeStreams) {
         this.cacheId = cacheId;
         this.sink = sink;
         this.check = check;
@@ -277,6 +276,9 @@ final class ChangeStream implements ChangeListener {
         while (hasMore && (index > sentIndex || inFlightBytes > 0) && sink.isReady()) {
             releaseInFlight();
             hasMore = index > sentIndex && send();
+        }
+        if (inFlightBytes > 0 && sink.isDrained()) {
+            releaseInFlight();
         }
         if (isIdle()) {
             deactivate();

@@ -1,11 +1,10 @@
 package io.concordcache.raft.member.rpc;
 
 import io.concordcache.raft.commit.LeaderClock;
+import io.concordcache.raft.link.Link;
 import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.replica.Replica;
-import io.concordcache.raft.ratis.link.GrpcMethod;
-import io.concordcache.raft.ratis.link.RpcService;
-import io.concordcache.raft.ratis.link.StreamFilter;
+import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.CacheStore;
@@ -13,6 +12,7 @@ import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.StreamFilter;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,10 +21,10 @@ import java.util.concurrent.Semaphore;
 
 /** Manages the change streams from this member to its clients. */
 public final class ChangeStreams {
-    private static final long MAX_MESSAGE_BYTES = GrpcMethod.MAX_MESSAGE_BYTES - (8L << 20);
+    private static final long MAX_MESSAGE_BYTES = Link.MAX_MESSAGE_BYTES - (8L << 20);
     private static final int CHANGE_OVERHEAD = 1 << 10;
 
-    /** The JVM's default limit of direct memory is the size of the heap; the transport may fill this fraction of it. */
+    /** The transports may hold this fraction of the heap's size. gRPC copies to direct memory, which has the same default limit. */
     private static final int IN_FLIGHT_DIVISOR = 4;
 
     private final Subscriptions subscriptions;
@@ -74,7 +74,7 @@ public final class ChangeStreams {
      *
      * @param check throws once the client is no longer authorized to receive them
      */
-    void open(long cacheId, RpcService.Sink sink, Runnable check) {
+    void open(long cacheId, StreamSink sink, Runnable check) {
         ChangeStream stream = new ChangeStream(cacheId, sink, check, limits, backlog.streams());
         consistency.awaitReady(ReadLevel.EVENTUAL);
         consistency.checkNotPartitioned(cacheId);

@@ -1,12 +1,13 @@
 package io.concordcache.raft.member.rpc;
 
+import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.member.admin.AuditFormatter;
 import io.concordcache.raft.member.admin.MemberAdmin;
 import io.concordcache.raft.member.identity.ClusterIdGuard;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.ReplyBuffers;
-import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.ratis.link.RpcService;
+import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
@@ -152,6 +153,10 @@ public final class MemberService implements RpcService.Handler {
                 return response;
             }
         }
+        if (request instanceof Request.Progress progress) {
+            streams.reportProgress(progress);
+            return new Response.Done();
+        }
         if (request instanceof Request.PreviewRecovery) {
             return admin.previewRecovery();
         }
@@ -176,7 +181,7 @@ public final class MemberService implements RpcService.Handler {
     }
 
     @Override
-    public void stream(Request request, Caller caller, RpcService.Sink sink) {
+    public void stream(Request request, Caller caller, StreamSink sink) {
         try {
             authorizer.authorize(request, caller);
             streams.handle(request, caller, sink);

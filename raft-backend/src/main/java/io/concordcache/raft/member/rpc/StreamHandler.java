@@ -1,12 +1,12 @@
 package io.concordcache.raft.member.rpc;
 
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.read.ReplicaReader;
 import io.concordcache.raft.member.replica.StateExport;
 import io.concordcache.raft.ratis.link.Caller;
-import io.concordcache.raft.ratis.link.ResponseMapper;
-import io.concordcache.raft.ratis.link.RpcService;
+import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreException;
@@ -19,6 +19,7 @@ import java.util.List;
 /** Handles requests with streamed responses: changes, keys and backups. */
 public final class StreamHandler {
     private static final int KEYS_PER_MESSAGE = 1000;
+    private static final int MESSAGE_BYTES = 256 << 10;
 
     private final RequestAuthorizer authorizer;
     private final ChangeStreams changeStreams;
@@ -39,13 +40,15 @@ public final class StreamHandler {
         this.copy = copy;
     }
 
+    void reportProgress(Request.Progress request) {
+        changeStreams.reportProgress(request);
+    }
+
     /** Starts the stream, and returns without waiting for its end. */
-    void handle(Request request, Caller caller, RpcService.Sink sink) {
+    void handle(Request request, Caller caller, StreamSink sink) {
         if (request instanceof Request.Subscribe subscribe) {
             changeStreams.open(subscribe.cacheId(), sink, () -> authorizer.require(caller, subscribe));
-        } else if (request instanceof Request.Progress progress) {
-            changeStreams.reportProgress(progress);
-            sink.complete();
+
         } else if (request instanceof Request.Keys keys) {
             if (keys.minIndex() > 0) {
                 consistency.awaitApplied(keys.minIndex());
@@ -62,10 +65,10 @@ public final class StreamHandler {
     /** Sends keys as fast as the connection accepts them. */
     private static final class KeyStream {
         private final Iterator<Bytes> keys;
-        private final RpcService.Sink sink;
+        private final StreamSink sink;
         private boolean complete;
 
-        KeyStream(Iterator<Bytes> keys, RpcService.Sink sink) {
+        KeyStream(Iterator<Bytes> keys, StreamSink sink) {
             this.keys = keys;
             this.sink = sink;
         }
@@ -88,8 +91,11 @@ public final class StreamHandler {
         private void sendWhileReady() {
             while (sink.isReady() && !complete) {
                 List<Bytes> some = new ArrayList<>();
-                while (keys.hasNext() && some.size() < KEYS_PER_MESSAGE) {
-                    some.add(keys.next());
+                int bytes = 0;
+                while (keys.hasNext() && some.size() < KEYS_PER_MESSAGE && bytes < MESSAGE_BYTES) {
+                    Bytes key = keys.next();
+                    some.add(key);
+                    bytes += key.length();
                 }
                 sink.send(new Response.Keys(some));
                 if (!keys.hasNext()) {

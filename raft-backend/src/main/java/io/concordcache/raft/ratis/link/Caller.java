@@ -2,6 +2,7 @@ package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.access.CallerIdentity;
 import io.concordcache.raft.access.Token;
+import io.concordcache.raft.link.Link;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.wire.Request;
@@ -25,7 +26,7 @@ public final class Caller {
     /** Null if the connection does not support pushed messages. */
     private volatile @Nullable PushChannel telling;
 
-    /** Null for the caller of a stream. */
+    /** Null for the caller of a gRPC stream. */
     private volatile @Nullable Link link;
 
     /** Pushes unsolicited messages to a caller. */

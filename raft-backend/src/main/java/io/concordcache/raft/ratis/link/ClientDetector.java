@@ -10,14 +10,15 @@ final class ClientDetector {
 
     private boolean hasProbed;
     private volatile boolean actsAsClient;
-    private volatile boolean actsAsMember;
+    private volatile boolean isExcluded;
 
     void record(Request request) {
-        if (actsAsMember) {
+        if (isExcluded) {
             return;
         }
-        if (isOnlyFromMembers(request)) {
-            actsAsMember = true;
+        // A client with streams is counted by its connection for calls.
+        if (isOnlyFromMembers(request) || request instanceof Request.OpenStream) {
+            isExcluded = true;
         } else if (request instanceof Request.Probe && !hasProbed) {
             hasProbed = true; // a command probes once, an idle client periodically
         } else if (!actsAsClient
@@ -38,6 +39,6 @@ final class ClientDetector {
     }
 
     boolean isClient() {
-        return actsAsClient && !actsAsMember;
+        return actsAsClient && !isExcluded;
     }
 }

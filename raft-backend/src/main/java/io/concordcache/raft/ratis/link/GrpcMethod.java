@@ -14,9 +14,6 @@ public final class GrpcMethod {
     static final MethodDescriptor<ByteBuffer, ByteBuffer> STREAM =
             method("Stream", MethodDescriptor.MethodType.SERVER_STREAMING);
 
-    /** Larger than the largest log entry with its framing. */
-    public static final int MAX_MESSAGE_BYTES = 64 << 20;
-
     private GrpcMethod() {}
 
     private static MethodDescriptor<ByteBuffer, ByteBuffer> method(String name, MethodDescriptor.MethodType type) {

@@ -1,14 +1,17 @@
 package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.access.RateLimitedLogger;
+import io.concordcache.raft.link.Link;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.JvmHeap;
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +47,7 @@ public final class ReplyBuffers {
     public ReplyBuffers(BufferPool.Account account, int maxValueBytes) {
         this.account = account;
         this.maxReplyBytes = Math.min(
-                GrpcMethod.MAX_MESSAGE_BYTES,
+                Link.MAX_MESSAGE_BYTES,
                 Math.max(JvmHeap.maxBytes() / HEAP_DIVISOR, (long) maxValueBytes + ENVELOPE_BYTES));
     }
 
@@ -109,6 +112,20 @@ public final class ReplyBuffers {
                     return null;
                 }
                 release = tryReserve(bytes);
+            }
+            return release;
+        }
+
+        /** Waits for room as long as the link is open. */
+        Runnable await(long bytes) throws IOException {
+            Runnable release = reserve(bytes);
+            while (release == null) {
+                if (!link.isOpen() || Thread.currentThread().isInterrupted()) {
+                    throw new IOException("the connection is closed");
+                }
+                LockSupport.parkNanos(
+                        TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)); // with too many waiters, reserve returns at once
+                release = reserve(bytes);
             }
             return release;
         }

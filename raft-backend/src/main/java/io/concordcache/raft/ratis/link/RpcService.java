@@ -2,13 +2,12 @@ package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.access.Token;
+import io.concordcache.raft.link.Link;
+import io.concordcache.raft.link.ResponseMapper;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.store.Tracing;
-import io.concordcache.raft.tls.PeerCertificate;
-import io.concordcache.raft.tls.Tls;
-import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.Envelope;
 import io.concordcache.raft.wire.Request;
@@ -16,44 +15,13 @@ import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
 import java.nio.ByteBuffer;
-import java.util.HexFormat;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.logging.Level;
-import org.apache.ratis.grpc.server.GrpcServices;
-import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
-import org.apache.ratis.thirdparty.io.grpc.Context;
-import org.apache.ratis.thirdparty.io.grpc.Contexts;
-import org.apache.ratis.thirdparty.io.grpc.Grpc;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
-import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
-import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
-import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
-import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
-import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Concord's service on a member's port: decodes requests and passes them to a {@link Handler}. Streams use gRPC. */
+/** Concord's service on a member's port: decodes requests and passes them to a {@link Handler}. */
 public final class RpcService {
     private static final Logger LOG = Log.of(RpcService.class);
-    /** The minimum interval between a client's keep-alive pings. */
-    private static final long MIN_KEEP_ALIVE_MILLIS = 500;
-    /**
-     * An idle client is pinged after this long, and loses its streams after as long again; gRPC's default is two hours.
-     */
-    private static final long KEEP_ALIVE_SECONDS = 30;
-
-    /** Connections without a call are closed after this long; clients reconnect on demand. */
-    private static final long IDLE_HOURS = 1;
-    /** A client has one open call for each cache that it subscribes to. */
-    private static final int MAX_CALLS = 10_000;
-
     /** Handles requests; called by many threads, and must not block for long. */
     public interface Handler {
         CompletableFuture<Response> answer(Request request, Caller caller);
@@ -81,165 +49,12 @@ public final class RpcService {
         Traces traces();
 
         /** Streams responses until the stream is complete or cancelled. */
-        void stream(Request request, Caller caller, Sink sink);
+        void stream(Request request, Caller caller, StreamSink sink);
     }
-
-    /** The destination of a response stream. */
-    public static final class Sink {
-        private final ServerCallStreamObserver<ByteBuffer> observer;
-        private final boolean needsValues;
-        private final @Nullable StreamFilter filter;
-
-        public Sink(ServerCallStreamObserver<ByteBuffer> observer, boolean needsValues, @Nullable StreamFilter filter) {
-            this.observer = observer;
-            this.needsValues = needsValues;
-            this.filter = filter;
-        }
-
-        /** Returns the filter of a change stream; null from a caller of release 0.3.0 or older. */
-        public @Nullable StreamFilter filter() {
-            return filter;
-        }
-
-        /** Whether the caller reads the entries of changes, and not only their keys. */
-        public boolean needsValues() {
-            return needsValues;
-        }
-
-        /** Whether the next message would be sent at once. */
-        public boolean isReady() {
-            return observer.isReady();
-        }
-
-        public boolean isCancelled() {
-            return observer.isCancelled();
-        }
-
-        public void onReady(Runnable handler) {
-            observer.setOnReadyHandler(handler);
-        }
-
-        public void onCancel(Runnable handler) {
-            observer.setOnCancelHandler(handler);
-        }
-
-        public synchronized void send(Response response) {
-            if (!observer.isCancelled()) {
-                observer.onNext(ResponseCodec.encode(response));
-            }
-        }
-
-        public synchronized void complete() {
-            if (!observer.isCancelled()) {
-                observer.onCompleted();
-            }
-        }
-    }
-
-    /** The caller whose request is being served. */
-    public static final Context.Key<Caller> CALLER = Context.key("concord-caller");
-
-    /** The caller's token, as text. */
-    static final Metadata.Key<String> TOKEN = Metadata.Key.of("concord-token", Metadata.ASCII_STRING_MARSHALLER);
-
-    /** The caller's cluster id, in place of an {@link Envelope}: older releases ignore a header. */
-    static final Metadata.Key<String> CLUSTER_ID = Metadata.Key.of("concord-cluster", Metadata.ASCII_STRING_MARSHALLER);
-
-    /** Present if a change stream may omit entries. Older releases ignore it, and send them. */
-    static final Metadata.Key<String> KEYS_ONLY =
-            Metadata.Key.of("concord-keys-only", Metadata.ASCII_STRING_MARSHALLER);
-
-    /** A {@link StreamFilter}. Older releases ignore it, and report every log entry. */
-    static final Metadata.Key<String> FILTER = Metadata.Key.of("concord-filter", Metadata.ASCII_STRING_MARSHALLER);
-
-    private static final Context.Key<StreamFilter> STREAM_FILTER = Context.key("concord-filter");
-    private static final Context.Key<Envelope> ENVELOPE = Context.key("concord-envelope");
-    private static final Context.Key<Boolean> NEEDS_VALUES = Context.keyWithDefault("concord-needs-values", true);
 
     private static final RateLimitedLogger FAILED = new RateLimitedLogger(LOG);
-    /** gRPC logs a stack trace here for each connection that fails, which any client can cause. */
-    private static final java.util.logging.Logger ENDED = java.util.logging.Logger.getLogger(
-            NettyServerBuilder.class.getPackageName() + ".NettyServerTransport.connections");
-
-    static {
-        RateLimitedLogger limiter = new RateLimitedLogger(LOG);
-        ENDED.setFilter(line -> line.getLevel().intValue() < Level.INFO.intValue() || limiter.tryAcquire());
-    }
-
-    /** Excludes Ratis' client and admin protocols, which are unused and must not bypass access control. */
-    private static final Set<String> SERVED = Set.of(GrpcMethod.SERVICE, RaftServerProtocolServiceGrpc.SERVICE_NAME);
 
     private RpcService() {}
-
-    /**
-     * Adds Concord's service to Ratis' port.
-     *
-     * @param tls null for none
-     * @param members decides who may use Ratis' protocol
-     */
-    public static GrpcServices.Customizer on(
-            String cluster, Handler handler, @Nullable Tls tls, MemberAuthenticator members) {
-        ServerServiceDefinition service = ServerServiceDefinition.builder(GrpcMethod.SERVICE)
-                .addMethod(
-                        GrpcMethod.STREAM,
-                        ServerCalls.asyncServerStreamingCall(
-                                (request, answer) -> stream(cluster, handler, request, answer)))
-                .build();
-        return (builder, types) -> (tls == null ? builder : builder.sslContext(GrpcTls.server(tls)))
-                .intercept(new AuthInterceptor(members))
-                .addService(service)
-                .handshakeTimeout(Handshake.ACCEPT_MILLIS, TimeUnit.MILLISECONDS)
-                .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .maxConnectionIdle(IDLE_HOURS, TimeUnit.HOURS)
-                .maxConcurrentCallsPerConnection(MAX_CALLS)
-                .maxInboundMessageSize(GrpcMethod.MAX_MESSAGE_BYTES)
-                .permitKeepAliveTime(MIN_KEEP_ALIVE_MILLIS, TimeUnit.MILLISECONDS)
-                .permitKeepAliveWithoutCalls(true);
-    }
-
-    private static final class AuthInterceptor implements ServerInterceptor {
-        private final MemberAuthenticator members;
-
-        AuthInterceptor(MemberAuthenticator members) {
-            this.members = members;
-        }
-
-        @Override
-        public <Q, A> ServerCall.Listener<Q> interceptCall(
-                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            String service = String.valueOf(call.getMethodDescriptor().getServiceName());
-            if (!SERVED.contains(service)) {
-                return refused(call, "not served here");
-            }
-            String token = headers.get(TOKEN);
-            PeerCertificate peer = PeerCertificate.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-            if (!service.equals(GrpcMethod.SERVICE) && !members.mayBeMember(peer)) {
-                return refused(call, "FORBIDDEN: the certificate of " + peer + " is not for a member");
-            }
-            Caller caller = new Caller(
-                    call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
-                    peer,
-                    token == null ? null : Token.of(token));
-            Context context =
-                    Context.current().withValues(CALLER, caller, NEEDS_VALUES, !headers.containsKey(KEYS_ONLY));
-            StreamFilter filter = StreamFilter.ofHeader(headers.get(FILTER));
-            if (filter != null) {
-                context = context.withValue(STREAM_FILTER, filter);
-            }
-            String id = headers.get(CLUSTER_ID);
-            if (id != null && id.matches("\\p{XDigit}{16}")) {
-                context = context.withValue(
-                        ENVELOPE, new Envelope(new ClusterId(HexFormat.fromHexDigitsToLong(id), 0), ""));
-            }
-            return Contexts.interceptCall(context, call, headers, next);
-        }
-    }
-
-    private static <Q, A> ServerCall.Listener<Q> refused(ServerCall<Q, A> call, String why) {
-        call.close(Status.PERMISSION_DENIED.withDescription(why), new Metadata());
-        return new ServerCall.Listener<>() {};
-    }
 
     /** Decodes and serves one request. */
     public static final class Call {
@@ -271,9 +86,10 @@ public final class RpcService {
                     caller.setToken(Token.of(token.text()));
                     read = null;
                     refused = new Response.Done();
-                } else {
+                } else if (!(read instanceof Request.StreamCredit || read instanceof Request.CancelStream)) {
                     caller.record(read);
-                    String why = handler.refusal(read, envelope, caller);
+                    String why = handler.refusal(
+                            read instanceof Request.OpenStream open ? open.request() : read, envelope, caller);
                     if (why != null) { // another member may be the right one
                         read = null;
                         refused = new Response.Failed(Response.Failed.Kind.UNAVAILABLE, "", why);
@@ -288,12 +104,18 @@ public final class RpcService {
             known = refused;
         }
 
+        /** Returns the request if it is for a {@link StreamSender} instead of {@link #answer}; otherwise null. */
+        public Request.@Nullable StreamControl streamControl() {
+            return request instanceof Request.StreamControl control ? control : null;
+        }
+
         /** Whether {@link #answer} does not block. */
         public boolean isQuick() {
             return request == null
                     || request instanceof Request.Append
                     || request instanceof Request.AppendAndRead
                     || request instanceof Request.Position
+                    || request instanceof Request.Progress
                     || request instanceof Request.Dropped;
         }
 
@@ -346,8 +168,8 @@ public final class RpcService {
             long bytes = ResponseCodec.sizeBound(response);
             if (bytes == 0) {
                 ByteBuffer answer = ResponseCodec.encode(isOlderCaller ? response.legacyForm() : response);
-                if (answer.remaining() > GrpcMethod.MAX_MESSAGE_BYTES) {
-                    return tooLarge(answer.remaining(), GrpcMethod.MAX_MESSAGE_BYTES);
+                if (answer.remaining() > Link.MAX_MESSAGE_BYTES) {
+                    return tooLarge(answer.remaining(), Link.MAX_MESSAGE_BYTES);
                 }
                 release = buffers.force(answer.capacity());
                 return answer;
@@ -390,24 +212,7 @@ public final class RpcService {
         span.end(answer == null ? failure : ResponseMapper.toException(answer));
     }
 
-    private static void stream(String cluster, Handler handler, ByteBuffer request, StreamObserver<ByteBuffer> answer) {
-        Sink sink = new Sink((ServerCallStreamObserver<ByteBuffer>) answer, NEEDS_VALUES.get(), STREAM_FILTER.get());
-        try {
-            Request asked = read(cluster, request).request();
-            String why = handler.refusal(asked, ENVELOPE.get(), CALLER.get());
-            if (why == null) {
-                handler.stream(asked, CALLER.get(), sink);
-            } else {
-                sink.send(new Response.Failed(Response.Failed.Kind.UNAVAILABLE, "", why));
-                sink.complete();
-            }
-        } catch (RefusedException e) {
-            sink.send(e.response());
-            sink.complete();
-        }
-    }
-
-    private static RequestCodec.DecodedRequest read(String cluster, ByteBuffer bytes) {
+    static RequestCodec.DecodedRequest read(String cluster, ByteBuffer bytes) {
         try {
             RequestCodec.DecodedRequest addressed = RequestCodec.decode(bytes);
             if (!addressed.cluster().equals(cluster)) {
@@ -422,7 +227,7 @@ public final class RpcService {
         }
     }
 
-    private static final class RefusedException extends RuntimeException {
+    static final class RefusedException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         private final Reason reason;

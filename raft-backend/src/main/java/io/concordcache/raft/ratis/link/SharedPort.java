@@ -2,6 +2,7 @@ package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.commit.StoreThreads;
+import io.concordcache.raft.link.Handshake;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.tls.SecuritySettings;
 import java.io.IOException;
@@ -29,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Multiplexes a member's single port. Connections that start with {@link Handshake#MAGIC}, or with TLS
- * {@link Handshake#MAGIC_TLS}, become links; all others go to gRPC, which has its own TLS. A link with the wrong TLS
+ * Multiplexes a member's single port. Connections that start with {@link Handshake#magic()}, or with TLS
+ * {@link Handshake#tlsMagic()}, become links; all others go to gRPC, which has its own TLS. A link with the wrong TLS
  * mode is refused with a reason. A dedicated thread reads the first bytes, so that a silent client blocks no other.
  */
 public final class SharedPort extends NioServerSocketChannel {
@@ -86,8 +87,8 @@ public final class SharedPort extends NioServerSocketChannel {
         this.links = links;
         this.secured = secured;
         connections = new ConnectionLimiter(limits);
-        wanted = secured ? Handshake.MAGIC_TLS : Handshake.MAGIC;
-        refused = secured ? Handshake.MAGIC : Handshake.MAGIC_TLS;
+        wanted = secured ? Handshake.tlsMagic() : Handshake.magic();
+        refused = secured ? Handshake.magic() : Handshake.tlsMagic();
         try {
             selector = Selector.open();
         } catch (IOException e) {
@@ -167,7 +168,7 @@ public final class SharedPort extends NioServerSocketChannel {
             channel.register(
                     selector,
                     SelectionKey.OP_READ,
-                    new Preface(ByteBuffer.allocate(HTTP2.length).limit(Handshake.MAGIC.length), System.nanoTime()));
+                    new Preface(ByteBuffer.allocate(HTTP2.length).limit(Handshake.magic().length), System.nanoTime()));
         } catch (IOException e) {
             close(channel);
         }

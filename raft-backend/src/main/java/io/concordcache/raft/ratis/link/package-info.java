@@ -1,6 +1,7 @@
 /**
- * The transport between members and clients: sockets, calls over them, and TLS for gRPC. Internal: not part of the
- * public API.
+ * A member's port, which links share with gRPC: accepts connections, and serves calls and streams. Also the gRPC streams of releases up to 0.3.0.
+ *
+ * <p>Internal.
  */
 @NullMarked
 package io.concordcache.raft.ratis.link;

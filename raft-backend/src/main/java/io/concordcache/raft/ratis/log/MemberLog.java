@@ -1,5 +1,6 @@
 package io.concordcache.raft.ratis.log;
 
+import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.store.MemoryBudget;

@@ -1,5 +1,7 @@
 package io.concordcache.raft.ratis.log;
 
+import io.concordcache.raft.files.DurableFiles;
+import io.concordcache.raft.files.PrivateFiles;
 import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.io.OutputStream;

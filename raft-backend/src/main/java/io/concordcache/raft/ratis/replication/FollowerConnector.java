@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis.replication;
 
-import io.concordcache.raft.ratis.link.Link;
-import io.concordcache.raft.ratis.link.LinkCompression;
+import io.concordcache.raft.link.Link;
+import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.tls.Tls;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package io.concordcache.raft.ratis.replication;
 
 import io.concordcache.raft.commit.StoreThreads;
+import io.concordcache.raft.link.Link;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.link.Link;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -120,7 +120,7 @@ final class HeartbeatLink {
         try {
             var heartbeat =
                     appender.getLeaderState().newAppendEntriesRequestProto(appender.getFollower(), List.of(), null, 0);
-            var unused = to.send(Link.Kind.APPEND_ENTRIES, 0, heartbeat);
+            var unused = RaftFrames.send(to, Link.Kind.APPEND_ENTRIES, 0, heartbeat);
         } catch (IOException | RuntimeException e) {
             LOG.debug("{} could not send a heartbeat", appender, e);
             to.close();

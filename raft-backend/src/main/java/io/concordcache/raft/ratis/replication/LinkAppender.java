@@ -1,9 +1,9 @@
 package io.concordcache.raft.ratis.replication;
 
 import io.concordcache.raft.access.RateLimitedLogger;
+import io.concordcache.raft.link.AdaptiveTimeout;
+import io.concordcache.raft.link.Link;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.link.AdaptiveTimeout;
-import io.concordcache.raft.ratis.link.Link;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
 import java.io.IOException;
@@ -334,7 +334,7 @@ public final class LinkAppender extends LogAppenderBase {
         }
         resetHeartbeatTrigger();
         getFollower().updateLastRpcSendTime(count == 0);
-        if (!to.send(Link.Kind.APPEND_ENTRIES, lastCallId, request)) {
+        if (!RaftFrames.send(to, Link.Kind.APPEND_ENTRIES, lastCallId, request)) {
             throw new IOException("the connection is closed");
         }
     }

@@ -2,19 +2,21 @@ package io.concordcache.raft.ratis.replication;
 
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.commit.StoreThreads;
+import io.concordcache.raft.link.Handshake;
+import io.concordcache.raft.link.Link;
+import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.Caller;
-import io.concordcache.raft.ratis.link.Handshake;
-import io.concordcache.raft.ratis.link.Link;
-import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberAuthenticator;
 import io.concordcache.raft.ratis.link.ReplyBuffers;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.ratis.link.SharedPort;
+import io.concordcache.raft.ratis.link.StreamSender;
 import io.concordcache.raft.ratis.log.LogMemoryBudget;
 import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.tls.Tls;
+import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
 import java.io.Closeable;
@@ -285,6 +287,7 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
         private final Link link;
         private final Caller caller;
         private final ReplyBuffers.Connection buffers;
+        private final StreamSender streams;
         /** The member id that the caller was authorized for. Confined to the reader thread. */
         private @Nullable ByteString member;
 
@@ -295,6 +298,8 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
             this.link = link;
             this.caller = caller;
             this.buffers = handler.replyBuffers().open(link, caller.address());
+            this.streams =
+                    new StreamSender(link, buffers, executor, (request, sink) -> handler.stream(request, caller, sink));
             caller.setPushChannel(this::push);
             caller.setLink(link);
         }
@@ -385,6 +390,12 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
 
         private void call(long id, ByteBuffer body) throws IOException {
             RpcService.Call call = new RpcService.Call(cluster, handler, caller, buffers, body);
+            Request.StreamControl control = call.streamControl();
+            if (control != null) {
+                releasePermit();
+                streams.received(id, control);
+                return;
+            }
             if (call.isQuick()) {
                 CompletableFuture<ByteBuffer> reply = call.answer();
                 releasePermit(); // not after the reply, which may wait for a message behind the next large call
@@ -449,6 +460,7 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
         public void closed() {
             releasePermit();
             links.remove(link);
+            streams.close();
             buffers.close();
         }
     }

@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis.replication;
 
+import io.concordcache.raft.link.Link;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.link.Link;
 import io.concordcache.raft.wire.ClusterId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -67,7 +67,7 @@ final class SnapshotSender implements Link.Receiver {
                 InstallSnapshotRequestProto stamped = chunk.toBuilder()
                         .setServerRequest(ClusterIdField.stamp(chunk.getServerRequest().toBuilder(), clusterId))
                         .build();
-                if (!link.send(Link.Kind.INSTALL_SNAPSHOT, id++, stamped)) {
+                if (!RaftFrames.send(link, Link.Kind.INSTALL_SNAPSHOT, id++, stamped)) {
                     throw new IOException("the follower closed the connection");
                 }
                 follower.updateLastRpcSendTime(false);

@@ -2,8 +2,8 @@ package io.concordcache.raft.ratis.statemachine;
 
 import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.StateView;
+import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.ratis.storage.GroupDirectory;
 import io.concordcache.raft.ratis.storage.SnapshotFile;
 import io.concordcache.raft.ratis.storage.SnapshotLoader;

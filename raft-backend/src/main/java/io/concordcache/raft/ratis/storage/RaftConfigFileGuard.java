@@ -1,8 +1,8 @@
 package io.concordcache.raft.ratis.storage;
 
 import io.concordcache.raft.access.RateLimitedLogger;
+import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.ratis.log.RetainedFiles;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;

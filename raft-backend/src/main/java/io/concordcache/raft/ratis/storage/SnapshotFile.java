@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis.storage;
 
+import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.SnapshotCodec;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.concordcache.raft.ratis.storage;
 
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.files.DurableFiles;
+import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.link.MemberChannels;
-import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis.storage;
 
+import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.ratis.log.MemberLog;
 import java.io.IOException;
 import java.lang.reflect.Field;

@@ -1,11 +1,11 @@
 package io.concordcache.raft.ratis.transport;
 
+import io.concordcache.raft.link.Link;
 import io.concordcache.raft.membership.PeerMessagePolicy;
 import io.concordcache.raft.ratis.link.Caller;
+import io.concordcache.raft.ratis.link.GrpcService;
 import io.concordcache.raft.ratis.link.GrpcTls;
-import io.concordcache.raft.ratis.link.Link;
 import io.concordcache.raft.ratis.link.MemberAuthenticator;
-import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.ratis.replication.ClusterIdField;
 import io.concordcache.raft.ratis.replication.LinkAppender;
 import io.concordcache.raft.ratis.replication.LinkServer;
@@ -153,7 +153,7 @@ public final class HookedRpcType implements RpcType {
         private Object receive(RaftServer server, FollowerAckGuard log, Method method, Object[] arguments)
                 throws Throwable {
             Object request = arguments == null || arguments.length == 0 ? null : arguments[0];
-            Caller caller = RpcService.CALLER.get();
+            Caller caller = GrpcService.CALLER.get();
             RaftRpcRequestProto ofMember = MemberAuthenticator.memberRequestHeader(request);
             if (ofMember != null) {
                 links.members()

@@ -7,9 +7,8 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.ratis.link.GrpcMethod;
-import io.concordcache.raft.ratis.link.RpcService;
-import io.concordcache.raft.ratis.link.StreamFilter;
+import io.concordcache.raft.link.Link;
+import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.MemoryLimit;
@@ -17,13 +16,13 @@ import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
+import io.concordcache.raft.wire.StreamFilter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
-import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
 import org.junit.jupiter.api.Test;
 
 class ChangeStreamsTest {
@@ -42,8 +41,8 @@ class ChangeStreamsTest {
     }
 
     private ChangeStream open(long cacheId, Connection over, StreamFilter filter) {
-        ChangeStream stream =
-                new ChangeStream(cacheId, new RpcService.Sink(over, true, filter), () -> {}, limits, backlog.streams());
+        over.filter = filter;
+        ChangeStream stream = new ChangeStream(cacheId, over, () -> {}, limits, backlog.streams());
         stream.activate();
         return stream;
     }
@@ -56,7 +55,8 @@ class ChangeStreamsTest {
     }
 
     /** Accepts messages only when the test allows it. */
-    private static final class Connection extends ServerCallStreamObserver<ByteBuffer> {
+    private static final class Connection implements StreamSink {
+        private StreamFilter filter;
         private final List<Response.Changes> messages = new ArrayList<>();
         private boolean ready = true;
         private boolean full;
@@ -68,11 +68,12 @@ class ChangeStreamsTest {
         }
 
         @Override
-        public void onNext(ByteBuffer message) {
+        public void send(Response response) {
+            ByteBuffer message = ResponseCodec.encode(response);
             if (full) {
                 throw new OutOfMemoryError("as told");
             }
-            assertThat(message.remaining()).isLessThan(GrpcMethod.MAX_MESSAGE_BYTES);
+            assertThat(message.remaining()).isLessThan(Link.MAX_MESSAGE_BYTES);
             messages.add((Response.Changes) ResponseCodec.decode(message));
             ready &= !stallsAfterMessage;
         }
@@ -83,30 +84,23 @@ class ChangeStreamsTest {
         }
 
         @Override
-        public void setOnCancelHandler(Runnable handler) {}
+        public void onCancel(Runnable handler) {}
 
         @Override
-        public void setCompression(String compression) {}
+        public void onReady(Runnable handler) {}
 
         @Override
-        public void disableAutoInboundFlowControl() {}
+        public void complete() {}
 
         @Override
-        public void setOnReadyHandler(Runnable handler) {}
-
-        @Override
-        public void request(int count) {}
-
-        @Override
-        public void setMessageCompression(boolean enable) {}
-
-        @Override
-        public void onError(Throwable failure) {
-            throw new AssertionError(failure);
+        public boolean needsValues() {
+            return true;
         }
 
         @Override
-        public void onCompleted() {}
+        public StreamFilter filter() {
+            return filter;
+        }
     }
 
     /** Each change has an old and a new value of a megabyte. */

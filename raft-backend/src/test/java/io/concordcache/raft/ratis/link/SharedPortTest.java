@@ -3,6 +3,7 @@ package io.concordcache.raft.ratis.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.link.Handshake;
 import io.concordcache.raft.tls.SecuritySettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -69,7 +70,7 @@ class SharedPortTest {
     @Test
     void aLinkContinuesAfterItsMagicBytes() throws Exception {
         try (Socket from = connected()) {
-            for (byte one : Handshake.MAGIC) {
+            for (byte one : Handshake.magic()) {
                 from.getOutputStream().write(one);
                 from.getOutputStream().flush();
             }
@@ -87,7 +88,7 @@ class SharedPortTest {
     @Test
     void aPlaintextPortRefusesATlsLink() throws Exception {
         try (Socket from = connected()) {
-            from.getOutputStream().write(Handshake.MAGIC_TLS);
+            from.getOutputStream().write(Handshake.tlsMagic());
             try (SocketChannel link = refused.poll(10, TimeUnit.SECONDS)) {
                 assertThat(link).isNotNull();
             }
@@ -100,7 +101,7 @@ class SharedPortTest {
         try (Socket silent = connected();
                 Socket from = connected()) {
             assertThat(silent.isConnected()).isTrue();
-            from.getOutputStream().write(Handshake.MAGIC);
+            from.getOutputStream().write(Handshake.magic());
             try (SocketChannel link = links.poll(10, TimeUnit.SECONDS)) {
                 assertThat(link).isNotNull();
             }
@@ -147,7 +148,7 @@ class SharedPortTest {
             for (int i = 0; i < 5; i++) {
                 Socket socket = connected();
                 open.add(socket);
-                socket.getOutputStream().write(Handshake.MAGIC);
+                socket.getOutputStream().write(Handshake.magic());
                 assertThat(links.poll(10, TimeUnit.SECONDS)).isNotNull();
             }
             try (Socket more = connected()) {
@@ -170,7 +171,7 @@ class SharedPortTest {
 
     private boolean isServed() throws Exception {
         try (Socket from = connected()) {
-            from.getOutputStream().write(Handshake.MAGIC);
+            from.getOutputStream().write(Handshake.magic());
             try (SocketChannel link = links.poll(100, TimeUnit.MILLISECONDS)) {
                 return link != null;
             }
@@ -182,7 +183,7 @@ class SharedPortTest {
     @Test
     void aSilentClientIsDisconnected() throws Exception {
         try (Socket silent = connected()) {
-            silent.getOutputStream().write(Handshake.MAGIC[0]);
+            silent.getOutputStream().write(Handshake.magic()[0]);
             assertThat(silent.getInputStream().read()).isEqualTo(-1);
         }
     }

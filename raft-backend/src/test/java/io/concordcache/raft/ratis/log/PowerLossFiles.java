@@ -1,5 +1,6 @@
 package io.concordcache.raft.ratis.log;
 
+import io.concordcache.raft.files.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.AsynchronousFileChannel;

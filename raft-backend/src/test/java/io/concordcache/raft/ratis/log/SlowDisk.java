@@ -1,5 +1,6 @@
 package io.concordcache.raft.ratis.log;
 
+import io.concordcache.raft.files.DurableFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;

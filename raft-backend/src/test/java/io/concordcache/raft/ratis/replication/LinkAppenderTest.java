@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.ratis.link.LinkCompression;
+import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.wire.ClusterId;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

@@ -2,8 +2,8 @@ package io.concordcache.raft.ratis.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.ratis.link.Link;
-import io.concordcache.raft.ratis.link.LinkCompression;
+import io.concordcache.raft.link.Link;
+import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberAuthenticator;
 import io.concordcache.raft.ratis.link.ReplyBuffers;
 import io.concordcache.raft.ratis.link.RpcService;

@@ -1,0 +1,430 @@
+package io.concordcache.raft.link;
+
+import io.concordcache.raft.commit.StoreThreads;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.wire.CorruptDataException;
+import io.concordcache.raft.wire.Envelope;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.RequestCodec;
+import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.ResponseCodec;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Multiplexes the calls to one member over one {@link Link}: connects on demand, enforces timeouts, and falls back
+ * to the encodings of older releases. Thread-safe.
+ */
+final class MemberConnection {
+    /** An upper bound for the trace context that wraps a request. */
+    private static final int TRACE_BYTES = 1 << 10;
+    /** The delay between attempts to connect to an unreachable member while a call waits for it. */
+    private static final long RECONNECT_MILLIS = 50;
+
+    /** A log entry's timeout is extended in steps of this length, each after a response to a probe. */
+    private static final Duration EXTENSION = Duration.ofSeconds(1);
+
+    /** The frame ids of the probes for the {@link PeerDialect}. */
+    private static final long ENVELOPED_PROBE = Long.MAX_VALUE;
+
+    private static final long PLAIN_PROBE = Long.MAX_VALUE - 1;
+
+    private final LinkContext context;
+    private final Member member;
+    private final AtomicLong ids = new AtomicLong();
+    private final Map<Long, Call> calls = new ConcurrentHashMap<>();
+    private final AtomicBoolean connecting = new AtomicBoolean();
+    private final AdaptiveTimeout transferTimeout = new AdaptiveTimeout(0);
+    private volatile @Nullable Link link;
+
+    /** The last link that went through the home shard. */
+    private volatile @Nullable Link relayed;
+    /** Whether the member runs an older release that does not understand all current requests. */
+    private volatile boolean older;
+
+    /** Whether it runs release 0.2.0 or older, which cannot read an {@link Envelope}. */
+    private volatile boolean readsNoEnvelope;
+
+    MemberConnection(Member member, LinkContext context) {
+        this.context = context;
+        this.member = member;
+    }
+
+    /**
+     * Sends a request.
+     *
+     * @param trace the trace context, or null
+     * @param limit up to which the timeout of a log entry is extended while the leader responds; zero for other requests
+     * @param waitsForConnection whether to keep trying to connect until the timeout, instead of failing at once
+     * @throws RequestRejectedException if the request is too large to be sent
+     */
+    CompletableFuture<Response> call(
+            Member addressee,
+            Request request,
+            @Nullable String trace,
+            Duration timeout,
+            Duration limit,
+            boolean waitsForConnection) {
+        // A position counts for one specific voter; any member of the cluster may answer other requests.
+        Envelope envelope =
+                new Envelope(context.clusterId().get(), request instanceof Request.Position ? addressee.id() : "");
+        ByteBuffer encoded = RequestCodec.encode(context.cluster(), envelope, request);
+        int bytes = encoded.remaining();
+        if (bytes > Link.MAX_MESSAGE_BYTES - TRACE_BYTES) {
+            throw new RequestRejectedException(
+                    RequestRejectedException.Reason.BATCH_TOO_LARGE,
+                    "the request has " + bytes + " bytes; the limit is " + (Link.MAX_MESSAGE_BYTES - TRACE_BYTES)
+                            + ": request fewer keys at a time");
+        }
+        Call call = new Call(ids.incrementAndGet(), request, encoded, trace, waitsForConnection);
+        if (context.isClosed().getAsBoolean()) {
+            call.completeExceptionally(new IllegalStateException("the connections are closed"));
+            return call;
+        }
+        calls.put(call.id, call);
+        Duration most = timeout.plusNanos(transferTimeout.nanos(bytes));
+        call.isExtensible = limit.compareTo(most) > 0;
+        Future<?> end = call.isExtensible
+                ? context.timer()
+                        .schedule(
+                                () -> extendIfLeading(call, most, limit),
+                                most.minus(EXTENSION).toNanos(),
+                                TimeUnit.NANOSECONDS)
+                : context.timer().schedule(() -> timedOut(call, most), most.toNanos(), TimeUnit.NANOSECONDS);
+        var unused = call.whenComplete((response, failure) -> {
+            if (failure == null) {
+                transferTimeout.onResponse(bytes, System.nanoTime() - call.beganNanos);
+            }
+            end.cancel(false);
+            calls.remove(call.id);
+        });
+        send(call);
+        return call;
+    }
+
+    private void send(Call call) {
+        Link to = link;
+        if (to != null && to == relayed && to.isOpen() && context.relayOf(member) == null) {
+            to.close(); // callers resend directly, as after a failover
+        }
+        if (to == null || !to.isOpen()) {
+            connect();
+        } else if (call.via.compareAndSet(null, to)) {
+            try {
+                if (!to.send(Link.Kind.CALL, call.id, bytes(call))) {
+                    call.via.set(null);
+                    connect();
+                }
+            } catch (IOException e) {
+                call.completeExceptionally(new IllegalStateException(member + " may not have received the request", e));
+            }
+        }
+    }
+
+    private ByteBuffer bytes(Call call) {
+        Request plain = call.request.legacyForm();
+        boolean toOlder = older; // read once: it may change concurrently
+        call.isPlain = toOlder || (call.trace == null && plain == null);
+        call.hasEnvelope = !toOlder && !readsNoEnvelope;
+        if (!call.hasEnvelope && call.request instanceof Request.Forward forward) {
+            call.isPlain = true; // such a member cannot forward, but it may be the leader
+            return RequestCodec.encode(context.cluster(), forward.append());
+        }
+        if (toOlder) {
+            return RequestCodec.encode(context.cluster(), plain == null ? call.request : plain);
+        }
+        ByteBuffer encoded = call.hasEnvelope ? call.encoded : RequestCodec.encode(context.cluster(), call.request);
+        return call.trace == null ? encoded : RequestCodec.traced(encoded, call.trace);
+    }
+
+    /** Probes the member one step before the timeout, so that an unresponsive one is detected no later for it. */
+    private void extendIfLeading(Call call, Duration timeout, Duration limit) {
+        if (call.isDone()) {
+            return;
+        }
+        // On a separate thread, because sending may block.
+        CompletableFuture<Boolean> leads = CompletableFuture.completedFuture(new Request.Probe(null))
+                .thenComposeAsync(
+                        probe -> call(member, probe, null, timeout, Duration.ZERO, false),
+                        task -> StoreThreads.daemon("concord-probe", context.timer())
+                                .newThread(task)
+                                .start())
+                .handle((response, failure) -> response instanceof Response.ProbeResult here && canCommit(here, call));
+        Runnable decide = () -> {
+            if (leads.getNow(false) && timeout.compareTo(limit) < 0) {
+                extendIfLeading(call, timeout.plus(EXTENSION), limit);
+            } else {
+                timedOut(call, timeout);
+            }
+        };
+        var unused = context.timer().schedule(decide, EXTENSION.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private static boolean canCommit(Response.ProbeResult here, Call call) {
+        return call.request instanceof Request.Forward
+                ? here.leader() != null
+                : here.member().id().equals(here.leader());
+    }
+
+    /** A read may time out behind a slow log entry, whose own probes decide whether the link is dead. */
+    private boolean isBehindLogEntry(Call call, Link via) {
+        return !call.isExtensible
+                && !(call.request instanceof Request.Probe || call.request instanceof Request.ReportingProbe)
+                && calls.values().stream().anyMatch(other -> other.isExtensible && other.via.get() == via);
+    }
+
+    private void timedOut(Call call, Duration timeout) {
+        Link silent = call.via.get();
+        if (silent != null) {
+            silent.dequeue(call.id); // callers bound the bytes in flight by their incomplete calls
+        }
+        boolean late = call.completeExceptionally(
+                new IllegalStateException("no response from " + member + " within " + timeout.toMillis() + " ms"));
+        if (!late || silent == null || isBehindLogEntry(call, silent)) {
+            return;
+        }
+        // The call may have queued behind a larger request. Aborting would restart that transfer again and again.
+        Call largest = call;
+        for (Call other : calls.values()) {
+            if (other.via.get() == silent && other.encoded.remaining() > largest.encoded.remaining()) {
+                largest = other;
+            }
+        }
+        int bytes = largest.encoded.remaining();
+        if (largest == call || System.nanoTime() - largest.beganNanos >= transferTimeout.networkNanos(bytes)) {
+            transferTimeout.onTimeout(bytes);
+            silent.abort(); // if the member is alive, the next call reconnects
+        }
+    }
+
+    /** Connects on a separate thread, because connecting blocks. */
+    private void connect() {
+        if (connecting.compareAndSet(false, true)) {
+            StoreThreads.daemon("concord-connect", context.timer())
+                    .newThread(this::openLink)
+                    .start();
+        }
+    }
+
+    private void openLink() {
+        try {
+            ResponseReceiver receiver = new ResponseReceiver();
+            Member home = context.relayOf(member);
+            Link made = context.connect(member, home, "concord-answers", receiver);
+            relayed = home == null ? null : made;
+            receiver.source = made;
+            older = false; // it may have been upgraded
+            readsNoEnvelope = false;
+            context.authenticate(made);
+            link = made;
+            connecting.set(false);
+            if (context.isClosed().getAsBoolean()) {
+                made.close();
+            }
+            calls.values().forEach(this::send);
+            if (!made.isOpen()) {
+                receiver.closed();
+            }
+        } catch (IOException | RuntimeException e) {
+            connecting.set(false);
+            context.reportUnreachable(member);
+            NotSentException failure = context.unreachable(member, e);
+            boolean wanted = false;
+            for (Call call : calls.values()) {
+                if (call.via.get() == null && call.waitsForConnection) {
+                    wanted = true;
+                } else if (call.via.get() == null) {
+                    call.completeExceptionally(failure);
+                }
+            }
+            if (wanted && !context.isClosed().getAsBoolean()) {
+                var unused = context.timer().schedule(this::connect, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        }
+    }
+
+    /** Receives the frames of one connection. */
+    private final class ResponseReceiver implements Link.Receiver {
+        private volatile @Nullable Link source;
+        private volatile boolean hasResponded;
+
+        // Confined to the reader thread. Rejections wait until the dialect is known.
+        private final Map<Long, Response> probeResponses = new HashMap<>();
+        private final Map<Call, Response> rejections = new LinkedHashMap<>();
+        private @Nullable PeerDialect dialect;
+
+        @Override
+        public void received(Link.Kind kind, long id, ByteBuffer body) throws IOException {
+            if (!hasResponded) {
+                hasResponded = true;
+            }
+            if (id == Link.UNASKED && kind == Link.Kind.ANSWER) {
+                pushed(body);
+                return;
+            }
+            if (id == ENVELOPED_PROBE || id == PLAIN_PROBE) {
+                probed(id, kind == Link.Kind.ANSWER ? ResponseCodec.decode(body) : new Response.Done());
+                return;
+            }
+            Call call = calls.get(id);
+            if (call == null) {
+                return; // the call has already completed or timed out
+            }
+            if (kind == Link.Kind.FAILURE) {
+                call.completeExceptionally(
+                        new IllegalStateException(member + " failed: " + StandardCharsets.UTF_8.decode(body)));
+            } else if (kind == Link.Kind.ANSWER) {
+                try {
+                    answered(call, ResponseCodec.decode(body));
+                } catch (CorruptDataException e) {
+                    call.completeExceptionally(e);
+                }
+            } else {
+                throw new IOException("unexpected frame of kind " + kind);
+            }
+        }
+
+        private void pushed(ByteBuffer body) throws IOException {
+            try {
+                context.onPush().accept(member, ResponseCodec.decode(body));
+            } catch (CorruptDataException e) {
+                throw new IOException(
+                        "cannot decode a pushed message", e); // continuing could serve invalidated entries
+            }
+        }
+
+        private void answered(Call call, Response response) throws IOException {
+            if (!PeerDialect.mayBeMisread(response)) {
+                if (call.hasEnvelope && dialect == null) {
+                    dialect = PeerDialect.READS_ENVELOPES;
+                }
+                call.complete(response);
+            } else if (dialect != null) {
+                rejected(call, dialect.translate(response));
+            } else {
+                if (rejections.isEmpty()) {
+                    probe(ENVELOPED_PROBE, new Envelope(context.clusterId().get(), ""));
+                    probe(PLAIN_PROBE, null);
+                }
+                rejections.put(call, response);
+            }
+        }
+
+        private void probe(long id, @Nullable Envelope envelope) throws IOException {
+            var unused = Objects.requireNonNull(source)
+                    .send(
+                            Link.Kind.CALL,
+                            id,
+                            RequestCodec.encode(context.cluster(), envelope, new Request.Probe(null)));
+        }
+
+        private void probed(long id, Response response) {
+            probeResponses.put(id, response);
+            Response toEnveloped = probeResponses.get(ENVELOPED_PROBE);
+            Response toPlain = probeResponses.get(PLAIN_PROBE);
+            if (toEnveloped != null && toPlain != null) {
+                PeerDialect found = PeerDialect.of(toEnveloped, toPlain);
+                dialect = found;
+                rejections.forEach((call, rejection) -> rejected(call, found.translate(rejection)));
+                rejections.clear();
+            }
+        }
+
+        private void rejected(Call call, Response response) {
+            if (call.isDone()) {
+                return;
+            }
+            if (call.hasEnvelope && dialect != PeerDialect.READS_ENVELOPES) {
+                readsNoEnvelope = true;
+            } else if (!call.hasEnvelope && !call.isPlain && ResponseMapper.isNotUnderstood(response)) {
+                older = true;
+            } else {
+                call.complete(response);
+                return;
+            }
+            call.via.set(null); // the request was not executed, so it may be resent
+            send(call);
+        }
+
+        @Override
+        public void closed() {
+            if (!hasResponded) {
+                context.reportUnreachable(member);
+            }
+            context.onDisconnect().accept(member);
+            Link ended = source;
+            IOException refused = ended == null ? null : ended.failure();
+            for (Call call : calls.values()) {
+                if (ended != null && call.via.get() == ended) {
+                    call.completeExceptionally(
+                            refused == null
+                                    ? new IllegalStateException("the connection to " + member + " was closed")
+                                    : new NotSentException(
+                                            member + " refuses the connection: " + refused.getMessage(), refused));
+                }
+            }
+        }
+    }
+
+    /** Aborts the current link, if any; the next call reconnects. Calls in flight fail. */
+    void reconnect() {
+        Link open = link;
+        if (open != null) {
+            open.abort();
+        }
+    }
+
+    /** Closes the link and fails all calls. The context must report being closed by then. */
+    void close() {
+        Link open = link;
+        if (open != null) {
+            open.close();
+        }
+        calls.values()
+                .forEach(call -> call.completeExceptionally(new IllegalStateException("the connections are closed")));
+    }
+
+    private static final class Call extends CompletableFuture<Response> {
+        private final long id;
+        private final long beganNanos = System.nanoTime();
+        private final Request request;
+        private final ByteBuffer encoded;
+        /** The trace context, or null. */
+        private final @Nullable String trace;
+        /** Whether members of older releases understand the encoding that was last sent. */
+        private volatile boolean isPlain;
+
+        private volatile boolean hasEnvelope;
+
+        /** Whether its timeout is extended while the leader responds. */
+        private volatile boolean isExtensible;
+        /** Whether the call waits for an unreachable member instead of failing. */
+        private final boolean waitsForConnection;
+
+        /** The link that it was sent on; null if it has not been sent. */
+        private final AtomicReference<@Nullable Link> via = new AtomicReference<>();
+
+        Call(long id, Request request, ByteBuffer encoded, @Nullable String trace, boolean waitsForConnection) {
+            this.id = id;
+            this.request = request;
+            this.encoded = encoded;
+            this.trace = trace;
+            this.waitsForConnection = waitsForConnection;
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package io.concordcache.raft.wire;
+
+import io.concordcache.raft.core.Change;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Limits a change stream to the log entries that have changes of some kinds. A stream without a filter reports every log entry, which
+ * clients of 0.3.0 wait for.
+ *
+ * @param streamId a random number that names the stream in a {@link Request.Progress}
+ * @param countsEvictions whether evictions are sent as a {@link Response.Evicted}
+ */
+public record StreamFilter(long streamId, Set<Change.Kind> kinds, boolean countsEvictions) {
+
+    public StreamFilter {
+        kinds = kinds.stream()
+                .filter(kind -> !countsEvictions || kind != Change.Kind.EVICTED)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+}
