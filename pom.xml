@@ -32,6 +32,8 @@
 
   <modules>
     <module>bom</module>
+    <module>core</module>
+    <module>client</module>
     <module>raft-backend</module>
     <module>metrics</module>
     <module>admin</module>
@@ -44,6 +46,10 @@
     <module>tck</module>
     <module>hibernate-region</module>
     <module>spring-boot-starter</module>
+    <module>bundles</module>
+    <module>bundles/jcache-client</module>
+    <module>bundles/hibernate-client</module>
+    <module>bundles/spring-boot-client-starter</module>
     <module>faults</module>
     <module>examples</module>
     <module>examples/spring</module>
@@ -76,6 +82,8 @@
     <!-- Set by -Pcoverage. -->
     <coverage.agent/>
 
+    <!-- The jar of the previous release that japicmp compares a module with. -->
+    <api.previous>${project.artifactId}</api.previous>
     <!-- The public API: these types and their nested types. Javadoc shows it, japicmp checks it. -->
     <api>
       io.concordcache.admin.AdminServer
@@ -308,6 +316,22 @@
         <version>${slf4j.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.concordcache</groupId>
+        <artifactId>concord-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.concordcache</groupId>
+        <artifactId>concord-core</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.concordcache</groupId>
+        <artifactId>concord-client</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.concordcache</groupId>
@@ -852,7 +876,7 @@
               <skip>${maven.deploy.skip}</skip>
               <oldVersion>
                 <file>
-                  <path>${maven.multiModuleProjectDirectory}/faults/target/previous/api/${project.artifactId}.jar</path>
+                  <path>${maven.multiModuleProjectDirectory}/faults/target/previous/api/${api.previous}.jar</path>
                 </file>
               </oldVersion>
               <newVersion>

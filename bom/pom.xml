@@ -81,6 +81,31 @@
       </dependency>
       <dependency>
         <groupId>io.concordcache</groupId>
+        <artifactId>concord-jcache-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.concordcache</groupId>
+        <artifactId>concord-hibernate-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.concordcache</groupId>
+        <artifactId>concord-spring-boot-client-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.concordcache</groupId>
+        <artifactId>concord-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.concordcache</groupId>
+        <artifactId>concord-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.concordcache</groupId>
         <artifactId>concord-raft-backend</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -202,6 +202,12 @@
       <dependencies>
         <dependency>
           <groupId>io.concordcache</groupId>
+          <artifactId>concord-core</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.concordcache</groupId>
           <artifactId>concord-raft-backend</artifactId>
           <type>test-jar</type>
           <scope>test</scope>

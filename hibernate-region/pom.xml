@@ -23,7 +23,12 @@
   <dependencies>
     <dependency>
       <groupId>io.concordcache</groupId>
+      <artifactId>concord-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.concordcache</groupId>
       <artifactId>concord-raft-backend</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <!-- The application brings its own. -->
     <dependency>
@@ -123,6 +128,12 @@
         </property>
       </activation>
       <dependencies>
+        <dependency>
+          <groupId>io.concordcache</groupId>
+          <artifactId>concord-core</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
         <dependency>
           <groupId>io.concordcache</groupId>
           <artifactId>concord-raft-backend</artifactId>

@@ -12,13 +12,21 @@
 
   <artifactId>concord-raft-backend</artifactId>
   <name>Concord raft-backend</name>
-  <description>The replicated store: pure core, wire format, store SPI, Ratis adapter</description>
+  <description>Embedded nodes and cluster members, on Apache Ratis</description>
 
   <properties>
-    <module.name>io.concordcache.raft</module.name>
+    <module.name>io.concordcache.raft.backend</module.name>
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>io.concordcache</groupId>
+      <artifactId>concord-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.concordcache</groupId>
+      <artifactId>concord-client</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
@@ -36,15 +44,10 @@
       <artifactId>caffeine</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
-    </dependency>
-    <!-- Only for caches with the setting marshaller=json; the application brings one of the two versions. -->
-    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <version>${jackson3.version}</version>
-      <optional>true</optional>
+      <scope>test</scope>
       <exclusions>
         <exclusion>
           <groupId>com.fasterxml.jackson.core</groupId>
@@ -56,14 +59,13 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <version>${jackson2.version}</version>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
-    <!-- A source of settings, if the application has it. -->
     <dependency>
       <groupId>org.eclipse.microprofile.config</groupId>
       <artifactId>microprofile-config-api</artifactId>
       <version>${microprofile-config.version}</version>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.smallrye.config</groupId>
@@ -71,16 +73,15 @@
       <version>${smallrye-config.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Only for caches with the setting compression; the application provides the library. -->
     <dependency>
       <groupId>at.yawk.lz4</groupId>
       <artifactId>lz4-java</artifactId>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -111,17 +112,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.google.jimfs</groupId>
-      <artifactId>jimfs</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.datatype</groupId>
-      <artifactId>jackson-datatype-jsr310</artifactId>
-      <version>${jackson2.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.tukaani</groupId>
       <artifactId>xz</artifactId>
       <scope>test</scope>
@@ -139,6 +129,38 @@
   </dependencies>
 
   <profiles>
+    <!-- dependencies on test jars, which exist only when tests are built -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.concordcache</groupId>
+          <artifactId>concord-core</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>api</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>full</id>
       <build>
@@ -157,6 +179,13 @@
 
   <build>
     <plugins>
+      <plugin>
+        <!-- a published jar needs Javadoc, although none of its types is API -->
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <sourceFileIncludes>**/package-info.java,**/RatisMemberFactory.java</sourceFileIncludes>
+        </configuration>
+      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

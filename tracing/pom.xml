@@ -21,7 +21,12 @@
   <dependencies>
     <dependency>
       <groupId>io.concordcache</groupId>
+      <artifactId>concord-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.concordcache</groupId>
       <artifactId>concord-raft-backend</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.opentelemetry</groupId>

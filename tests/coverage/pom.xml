@@ -27,6 +27,16 @@
   <dependencies>
     <dependency>
       <groupId>io.concordcache</groupId>
+      <artifactId>concord-core</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.concordcache</groupId>
+      <artifactId>concord-client</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.concordcache</groupId>
       <artifactId>concord-raft-backend</artifactId>
       <version>${project.version}</version>
     </dependency>

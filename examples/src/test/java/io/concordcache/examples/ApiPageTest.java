@@ -16,6 +16,8 @@ class ApiPageTest {
     private static final String PREFIX = "io.concordcache.";
     private static final List<String> PRODUCT_MODULES = List.of(
             "admin",
+            "client",
+            "core",
             "hibernate-region",
             "jcache-annotations",
             "jcache-provider",

@@ -8,7 +8,7 @@
  * loaded state. A writing transaction costs two log entries regardless of its size; a reading one costs only its puts.
  *
  * <p>This package holds the entry points that Hibernate loads; its subpackages are internal. The module uses the store SPI
- * and the class filter of {@code raft-backend}, and only as much of Hibernate as {@code cache.spi} requires, so that one
+ * and the class filter of {@code core}, and only as much of Hibernate as {@code cache.spi} requires, so that one
  * jar supports several versions. It does not depend on JCache.
  */
 @NullMarked

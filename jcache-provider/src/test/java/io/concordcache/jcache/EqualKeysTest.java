@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Equal keys that were constructed differently, including entries stored by 0.1, which gave some of them different
- * bytes. {@link StandardMarshaller} still writes the 0.1 format; its test in raft-backend pins the bytes.
+ * bytes. {@link StandardMarshaller} still writes the 0.1 format; its test in core pins the bytes.
  */
 class EqualKeysTest extends JCacheFixture {
     private static final LocalDate DAY = LocalDate.of(2026, 1, 2);

@@ -12,6 +12,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -33,8 +34,10 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The packages of this module and the dependencies that each may have. */
-@AnalyzeClasses(packages = "io.concordcache.raft", importOptions = ImportOption.DoNotIncludeTests.class)
+/** The packages of the modules core, client and raft-backend, and the dependencies that each may have. */
+@AnalyzeClasses(
+        packages = "io.concordcache.raft",
+        importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoTestJars.class})
 class ArchitectureTest {
     private static final String R = "io.concordcache.raft.";
 
@@ -152,15 +155,37 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule LINKS_KNOW_NO_STORE =
-            uses("ratis.link", "commit", "store", "core", "wire", "marshal", "tls", "access");
+            uses("link", "commit", "store", "core", "wire", "marshal", "tls", "access");
+
+    @ArchTest
+    static final ArchRule FILES_HAS_NO_DEPENDENCIES = uses("files");
+
+    @ArchTest
+    static final ArchRule THE_PORT_KNOWS_NO_STORE =
+            uses("ratis.link", "link", "commit", "store", "core", "wire", "marshal", "tls", "access");
 
     @ArchTest
     static final ArchRule THE_ADAPTER_KNOWS_NEITHER_MEMBER_NOR_CLIENT = uses(
-            "ratis", "membership", "settings", "commit", "store", "core", "wire", "marshal", "tls", "access", "lease");
+            "ratis",
+            "link",
+            "files",
+            "membership",
+            "settings",
+            "commit",
+            "store",
+            "core",
+            "wire",
+            "marshal",
+            "tls",
+            "access",
+            "lease");
 
     @ArchTest
     static final ArchRule A_MEMBER_KNOWS_NO_CLIENT = uses(
             "member",
+            "node",
+            "link",
+            "files",
             "membership",
             "settings",
             "commit",
@@ -175,16 +200,27 @@ class ArchitectureTest {
             "evict");
 
     @ArchTest
-    static final ArchRule A_CLIENT_USES_ONLY_THE_LINKS_OF_THE_ADAPTER = uses(
-            "client", "settings", "commit", "ratis.link", "store", "core", "wire", "tls", "near", "lease", "evict");
+    static final ArchRule A_CLIENT_USES_LINKS = uses(
+            "client",
+            "settings",
+            "commit",
+            "link",
+            "node",
+            "shard.route",
+            "store",
+            "core",
+            "wire",
+            "tls",
+            "near",
+            "lease",
+            "evict");
 
     @ArchTest
     static final ArchRule CONFIG_USES_THE_STORE_SPI_AND_WHAT_IT_SETS =
             uses("config", "store", "core", "marshal", "settings", "tls", "access");
 
     @ArchTest
-    static final ArchRule NODE_OPENS_MEMBERS_AND_CLIENTS =
-            uses("node", "store", "settings", "member", "shard", "management", "ratis.link");
+    static final ArchRule NODE_KNOWS_NEITHER_MEMBERS_NOR_CLIENTS = uses("node", "store", "settings", "management");
 
     @ArchTest
     static final ArchRule THE_MOVE_PROTOCOL_USES_VALUES = uses("shard.plan", "store", "core");
@@ -285,6 +321,7 @@ class ArchitectureTest {
                 "member",
                 "membership",
                 "client",
+                "link",
                 "near",
                 "evict",
                 "lease",
@@ -315,4 +352,11 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule NO_CYCLES_OF_CLASSES =
             slices().assignedFrom(CLASSES).should().beFreeOfCycles();
+
+    static final class NoTestJars implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("-tests.jar");
+        }
+    }
 }

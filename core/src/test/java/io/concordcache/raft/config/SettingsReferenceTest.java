@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class SettingsReferenceTest {
     private static final Path PAGE = Path.of("..", "docs", "settings.md");
-    private static final String COMMAND = "mvn -pl raft-backend test -Dtest=SettingsReferenceTest"
+    private static final String COMMAND = "mvn -pl core test -Dtest=SettingsReferenceTest"
             + " -Dsurefire.failIfNoSpecifiedTests=false -Dsettings.reference.write=true";
 
     @Test

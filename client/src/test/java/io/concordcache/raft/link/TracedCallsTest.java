@@ -205,7 +205,14 @@ class TracedCallsTest {
         peer = new Peer(false);
         assertThat(ask(new Request.Caches())).isInstanceOf(Response.Done.class);
         assertThat(ask(new Request.Status())).isInstanceOf(Response.Done.class);
-        assertThat(peer.came).containsExactly("not understood", "not understood", "null", "null");
+        assertThat(peer.came)
+                .containsExactly(
+                        "not understood", // the envelope
+                        "not understood", // the two probes for the dialect
+                        "null",
+                        "not understood",
+                        "null",
+                        "null");
         assertThat(told.ends).containsExactly("done", "done");
     }
 
@@ -225,7 +232,14 @@ class TracedCallsTest {
         Request append = new Request.Append(LogEntry.registration(0), "a", true);
         assertThat(ask(append)).isInstanceOf(Response.Done.class);
         assertThat(ask(append)).isInstanceOf(Response.Done.class);
-        assertThat(peer.came).containsExactly("not understood", "not understood", "null", "null");
+        assertThat(peer.came)
+                .containsExactly(
+                        "not understood", // the envelope
+                        "not understood", // the two probes for the dialect
+                        "null",
+                        "not understood",
+                        "null",
+                        "null");
     }
 
     @Test
