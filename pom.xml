@@ -55,6 +55,7 @@
     <module>examples/spring</module>
     <module>examples/sessions</module>
     <module>benchmarks</module>
+    <module>tests/client</module>
     <module>tests/inventory</module>
   </modules>
 

@@ -132,6 +132,21 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>server-class-path</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/server-class-path</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- the tests mostly wait for the TCK's own sockets -->
@@ -159,6 +174,11 @@
               <goal>test</goal>
             </goals>
             <configuration>
+              <!-- the small client -->
+              <classpathDependencyExcludes>
+                <exclude>io.concordcache:concord-raft-backend</exclude>
+                <exclude>org.apache.ratis:*</exclude>
+              </classpathDependencyExcludes>
               <reportsDirectory>${project.build.directory}/client-reports</reportsDirectory>
               <systemPropertyVariables>
                 <tck.store>client</tck.store>

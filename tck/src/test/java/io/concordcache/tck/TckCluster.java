@@ -1,21 +1,17 @@
 package io.concordcache.tck;
 
-import io.concordcache.raft.member.LocalCluster;
-import io.concordcache.raft.member.MemberStore;
-import io.concordcache.raft.settings.ClusterSettings;
-import io.concordcache.raft.settings.Durability;
-import io.concordcache.raft.settings.MemberSettings;
-import io.concordcache.raft.store.Member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.cache.Caching;
 import javax.cache.spi.CachingProvider;
 import org.junit.platform.launcher.LauncherSession;
@@ -24,74 +20,26 @@ import org.junit.platform.launcher.LauncherSessionListener;
 /**
  * Starts the cluster for the TCK, as selected by the system property {@code tck.store}: {@code alone} (none),
  * {@code member} (two of three members; the provider under test is the third), {@code client} (three members; the
- * provider is their client) or {@code shards} (three shards; the provider is their client and partitions every cache).
+ * provider is their small client) or {@code shards} (three shards; the provider is their client and partitions every cache).
  * The provider is configured through its public system properties.
  */
 public final class TckCluster implements LauncherSessionListener {
-    private final List<CompletableFuture<MemberStore>> running = new ArrayList<>();
-    private Path parent;
+    private Closeable servers;
     private TckShards shards;
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
         switch (System.getProperty("tck.store", "alone")) {
             case "alone" -> {}
-            case "member" -> {
-                List<Member> members = members();
-                start(members, members.subList(1, 3));
-                System.setProperty("concord.members", text(members));
-                System.setProperty("concord.member", "m1");
-                System.setProperty("concord.durability", "disk");
-                System.setProperty("concord.directory", parent.resolve("m1").toString());
-            }
-            case "client" -> {
-                List<Member> members = members();
-                start(members, members);
-                running.forEach(CompletableFuture::join);
-                System.setProperty("concord.servers", text(members));
-            }
+            case "member" -> servers = TckMembers.asPeers();
+            case "client" -> servers = startIsolatedServers();
             case "shards" -> {
                 shards = new TckShards();
-                System.setProperty("concord.servers", text(shards.home()));
+                System.setProperty("concord.servers", TckMembers.text(shards.home()));
                 System.setProperty("concord.caches.default.partitioned", "true");
             }
             default -> throw new IllegalArgumentException("tck.store must be alone, member, client or shards");
         }
-    }
-
-    private void start(List<Member> members, List<Member> here) {
-        try {
-            parent = Files.createTempDirectory("concord-tck-");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        for (Member member : here) {
-            MemberSettings settings = MemberSettings.member(
-                    Durability.DISK, parent.resolve(member.id()), new ClusterSettings(member, members, false));
-            CompletableFuture<MemberStore> started = new CompletableFuture<>();
-            running.add(started);
-            Thread starter = new Thread(() -> {
-                try {
-                    started.complete(MemberStore.start(settings));
-                } catch (RuntimeException e) {
-                    started.completeExceptionally(e);
-                }
-            });
-            starter.setDaemon(true);
-            starter.start();
-        }
-    }
-
-    private static List<Member> members() {
-        try {
-            return LocalCluster.freeMembers("m1", "m2", "m3");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static String text(List<Member> members) {
-        return members.stream().map(Member::toString).collect(Collectors.joining(","));
     }
 
     @Override
@@ -101,27 +49,37 @@ public final class TckCluster implements LauncherSessionListener {
         if (shards != null) {
             shards.close();
         }
-        if (parent == null) {
-            return;
-        }
-        running.parallelStream()
-                .filter(CompletableFuture::isDone)
-                .map(CompletableFuture::join)
-                .forEach(MemberStore::close);
-        deleteDirectory(3);
-    }
-
-    /** Retries, because a member may still be rolling its log. */
-    private void deleteDirectory(int attempts) {
-        try (Stream<Path> all = Files.walk(parent)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(path);
+        try {
+            if (servers != null) {
+                servers.close();
             }
         } catch (IOException e) {
-            if (attempts == 1) {
-                throw new UncheckedIOException(e);
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** This JVM's class path has only the small client, so the servers get a class loader of their own. */
+    private static Closeable startIsolatedServers() {
+        assertThat(ClassLoader.getSystemResource("org/apache/ratis")).isNull();
+        assertThat(ClassLoader.getSystemResource("io/concordcache/raft/member")).isNull();
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        try {
+            List<URL> jars = new ArrayList<>(List.of(
+                    TckCluster.class.getProtectionDomain().getCodeSource().getLocation()));
+            for (String jar :
+                    Files.readString(Path.of("target/server-class-path")).split(File.pathSeparator, -1)) {
+                jars.add(Path.of(jar).toUri().toURL());
             }
-            deleteDirectory(attempts - 1);
+            ClassLoader loader = new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+            thread.setContextClassLoader(loader);
+            return (Closeable) loader.loadClass(TckMembers.class.getName())
+                    .getMethod("asServers")
+                    .invoke(null);
+        } catch (IOException | ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot start the servers", e);
+        } finally {
+            thread.setContextClassLoader(before);
         }
     }
 }

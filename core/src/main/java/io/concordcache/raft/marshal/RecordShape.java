@@ -195,4 +195,21 @@ public final class RecordShape {
                 || type == Boolean.class
                 || BuiltInCodec.of(type) != null;
     }
+
+    /** Returns the remedy if this class, which the owner refers to, is a record that its module does not open; otherwise null. */
+    static @Nullable String missingOpens(String className, Class<?> owner) {
+        for (ClassLoader loader :
+                Arrays.asList(owner.getClassLoader(), Thread.currentThread().getContextClassLoader())) {
+            try {
+                Class<?> type = Class.forName(className, false, loader);
+                return type.isRecord() && !type.getModule().isOpen(type.getPackageName(), RecordShape.class.getModule())
+                        ? "the record " + className + " is not accessible; add 'opens " + type.getPackageName()
+                                + ";' to " + type.getModule()
+                        : null;
+            } catch (ClassNotFoundException e) {
+                // the next loader may have it
+            }
+        }
+        return null;
+    }
 }

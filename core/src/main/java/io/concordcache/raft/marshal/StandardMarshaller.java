@@ -270,7 +270,7 @@ public final class StandardMarshaller implements Marshaller {
         if (shape == null) {
             throw MarshalException.ofOtherVersion(
                     "a record was stored, but " + type
-                            + " is not a record in this JVM, or its package is not open to io.concordcache.raft.marshal",
+                            + " is not a record in this JVM, or its package is not open to the module io.concordcache.raft",
                     null);
         }
         int[] targets = targets(bytes, body, shape, start);
@@ -313,6 +313,11 @@ public final class StandardMarshaller implements Marshaller {
         } catch (NotSerializableException e) {
             String culprit = String.valueOf(e.getMessage());
             String owner = value.getClass().getName();
+            String missingOpens = RecordShape.missingOpens(culprit, value.getClass());
+            if (missingOpens != null) {
+                throw new MarshalException(
+                        "an object of class " + owner + " cannot be stored in a cache: " + missingOpens, e);
+            }
             throw new MarshalException(
                     culprit.equals(owner)
                             ? "class " + owner + " cannot be stored in a cache: it does not implement"

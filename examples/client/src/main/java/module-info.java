@@ -1,0 +1,5 @@
+module com.example.orders {
+    requires cache.api;
+
+    opens com.example.orders;
+}

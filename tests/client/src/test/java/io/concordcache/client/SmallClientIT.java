@@ -1,0 +1,287 @@
+package io.concordcache.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.raft.cluster.Jvm;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.tls.SecuritySettings;
+import io.concordcache.raft.tls.TestCa;
+import io.concordcache.raft.tls.TlsSettings;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs applications in JVMs that have only what a bundle brings, against three servers under TLS. Options come from the manual. */
+@Timeout(600)
+class SmallClientIT {
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+    private static final Path EXAMPLE = ROOT.resolve("examples/client/src/main/java");
+    private static final String MAIN = "com.example.orders.Orders";
+    private static final String BACKEND = "io.concordcache:concord-raft-backend";
+    private static final String[] RESULTS = {"created Order[item=tea, count=2]", "order 17 is Order[item=tea, count=2]"
+    };
+
+    @TempDir
+    private static Path directory;
+
+    private static LocalCluster servers;
+    private static TlsSettings serverTls;
+    private static TlsSettings clientTls;
+    private static String example;
+
+    @BeforeAll
+    static void start() throws Exception {
+        TestCa authority = new TestCa("authority");
+        serverTls = authority.write(directory.resolve("server"), authority.issue("server", "127.0.0.1"));
+        clientTls = authority.write(directory.resolve("client"), authority.issue("client"));
+        servers = LocalCluster.start(
+                LocalCluster.freeMembers("a", "b", "c"),
+                settings -> settings.with(new SecuritySettings(
+                        serverTls, false, null, settings.security().limits())));
+        example = compile(EXAMPLE.resolve("module-info.java"));
+    }
+
+    @AfterAll
+    static void stop() {
+        servers.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jcache-client", "hibernate-client", "spring-boot-client-starter"})
+    void aBundleHasAtMostFiveMegabytesAndNoRatis(String name) throws IOException {
+        List<File> jars = entries(bundle(name)).map(File::new).toList();
+        assertThat(jars)
+                .extracting(File::getName)
+                .noneMatch(jar -> jar.matches(".*(ratis|grpc|netty|protobuf|raft-backend).*"));
+        String ofSpringBoot = "(spring|logback|log4j|jul-to|micrometer|jakarta.annotation|snakeyaml-\\d).*";
+        assertThat(jars.stream()
+                        .filter(jar -> !jar.getName().matches(ofSpringBoot))
+                        .mapToLong(File::length)
+                        .sum())
+                .isBetween(1_000_000L, 5_000_000L);
+    }
+
+    @Test
+    void runsOnTheModulePath() throws Exception {
+        assertThat(run(asModule(client(servers.members()), example), 0)).contains(RESULTS);
+    }
+
+    @Test
+    @Tag("slow")
+    void runsInALinkedRuntime() throws Exception {
+        Path runtime = directory.resolve("runtime");
+        tool("jlink", "--add-modules", fromManual("jlink --add-modules (\\S+)"), "--output", runtime.toString());
+        List<String> command = asModule(client(servers.members()), example);
+        command.set(0, runtime.resolve("bin/java").toString());
+        assertThat(run(command, 0)).contains(RESULTS).doesNotContain("Exception", "Error");
+    }
+
+    @Test
+    @Tag("slow")
+    void aMissingOpensIsNamed() throws Exception {
+        Path closed = Files.writeString(
+                directory.resolve("module-info.java"), "module com.example.orders { requires cache.api; }");
+        assertThat(run(asModule(client(servers.members()), compile(closed)), 1))
+                .contains("add 'opens com.example.orders;' to module com.example.orders");
+    }
+
+    @Test
+    void anEmbeddedNodeNamesTheMissingArtifact() throws Exception {
+        assertThat(run(asModule(Jvm.command(), example), 1)).contains("embedded node", BACKEND);
+    }
+
+    @Test
+    @Tag("slow")
+    void aMemberRunsWithTheBackendOnTheClassPath() throws Exception {
+        String members =
+                "-Dconcord.members=" + LocalCluster.freeMembers("m").get(0).address();
+        assertThat(run(asModule(Jvm.command("-cp", backend(), members, "-Dconcord.operation-timeout=60s"), example), 0))
+                .contains(RESULTS);
+    }
+
+    @Test
+    @Tag("slow")
+    void servesHibernate() throws Exception {
+        String libraries = ownClassPath(
+                "(hibernate-|jakarta|jboss|byte-buddy|antlr|jaxb|txw2|istack|h2-|awaitility|hamcrest|test-classes).*");
+        assertThat(run(
+                        onClassPath(
+                                client(servers.members()),
+                                HibernateApplication.class.getName(),
+                                bundle("hibernate-client"),
+                                libraries),
+                        0))
+                .contains("cached Emma");
+        assertThat(servers.store("a").caches())
+                .anyMatch(cache -> cache.definition().name().contains("Book"));
+    }
+
+    @Test
+    @Tag("slow")
+    void servesSpringBoot() throws Exception {
+        assertThat(run(
+                        onClassPath(
+                                client(servers.members()),
+                                SpringBootApplication.class.getName(),
+                                bundle("spring-boot-client-starter"),
+                                ownClassPath("test-classes")),
+                        0))
+                .contains("prices 1 1");
+        assertThat(servers.store("a").cache("prices")).isNotNull();
+    }
+
+    @Test
+    @Tag("system")
+    void serversStillStreamToAnOlderClient() throws Exception {
+        assertThat(run(onClassPath(client(servers.members()), MAIN, example, olderRelease()), 0))
+                .contains(RESULTS);
+    }
+
+    @Test
+    @Tag("system")
+    void anOlderServerNeedsTheArtifactThatTheErrorNames() throws Exception {
+        List<Member> older = LocalCluster.freeMembers("old");
+        List<String> command = onClassPath(secured(serverTls), "io.concordcache.server.Main", olderRelease());
+        command.addAll(List.of(
+                "server",
+                "--members",
+                older.get(0).toString(),
+                "--member",
+                "old",
+                "--directory",
+                directory.resolve("old").toString()));
+        Path log = directory.resolve("old.log");
+        Process server = launch(command, log);
+        try {
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() -> !server.isAlive() || Files.readString(log).contains("serving"));
+            assertThat(log).content().contains("serving");
+            assertThat(run(asModule(client(older), example), 1)).contains("older than 0.4.0", BACKEND);
+            assertThat(run(onClassPath(client(older), MAIN, example, bundle("jcache-client"), backend()), 0))
+                    .contains(RESULTS);
+        } finally {
+            server.destroyForcibly().waitFor();
+        }
+    }
+
+    private static String olderRelease() throws Exception {
+        List<String> output = run(List.of(ROOT.resolve("faults/previous").toString(), "0.3.0"), 0)
+                .lines()
+                .toList();
+        return output.get(output.size() - 1) + "/lib/*";
+    }
+
+    private static String bundle(String name) throws IOException {
+        return Files.readString(ROOT.resolve("bundles/" + name + "/target/class-path"));
+    }
+
+    private static String backend() {
+        return ownClassPath("(ratis-.*|concord-raft-backend.*\\d\\.jar)");
+    }
+
+    private static String ownClassPath(String fileNames) {
+        return entries(System.getProperty("java.class.path"))
+                .filter(entry -> new File(entry).getName().matches(fileNames))
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    private static Stream<String> entries(String path) {
+        return Stream.of(path.split(File.pathSeparator));
+    }
+
+    private static String fromManual(String regex) throws IOException {
+        return Pattern.compile(regex)
+                .matcher(Files.readString(ROOT.resolve("docs/client.md")))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+    }
+
+    private static String compile(Path moduleInfo) throws IOException {
+        String classes = Files.createTempDirectory(directory, "classes").toString();
+        tool(
+                "javac",
+                "-p",
+                bundle("jcache-client"),
+                "-d",
+                classes,
+                moduleInfo.toString(),
+                EXAMPLE.resolve(MAIN.replace('.', '/') + ".java").toString());
+        return classes;
+    }
+
+    private static void tool(String name, String... arguments) {
+        assertThat(ToolProvider.findFirst(name).orElseThrow().run(System.out, System.err, arguments))
+                .as(name)
+                .isZero();
+    }
+
+    private static List<String> secured(TlsSettings tls) {
+        return Jvm.command(
+                "-Dconcord.tls.enabled=true",
+                "-Dconcord.tls.certificate=" + tls.certificate(),
+                "-Dconcord.tls.key=" + tls.key(),
+                "-Dconcord.tls.trust=" + tls.trust());
+    }
+
+    private static List<String> client(List<Member> of) {
+        List<String> command = secured(clientTls);
+        command.add("-Dconcord.servers=" + of.stream().map(Member::address).collect(Collectors.joining(",")));
+        command.add("-Dconcord.operation-timeout=60s");
+        return command;
+    }
+
+    private static List<String> asModule(List<String> java, String classes) throws IOException {
+        java.addAll(List.of(
+                "-p",
+                classes + File.pathSeparator + bundle("jcache-client"),
+                "--add-modules",
+                fromManual("java .*--add-modules (\\S+)"),
+                "-m",
+                "com.example.orders/" + MAIN));
+        return java;
+    }
+
+    private static List<String> onClassPath(List<String> java, String main, String... paths) {
+        java.addAll(List.of("-cp", String.join(File.pathSeparator, paths), main));
+        return java;
+    }
+
+    private static Process launch(List<String> command, Path log) throws IOException {
+        return new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+    }
+
+    private static String run(List<String> command, int expectedStatus) throws Exception {
+        Path log = Files.createTempFile(directory, "output", ".log");
+        Process process = launch(command, log);
+        try {
+            int status = process.waitFor();
+            String output = Files.readString(log);
+            assertThat(status).as("%s", output).isEqualTo(expectedStatus);
+            return output;
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}
