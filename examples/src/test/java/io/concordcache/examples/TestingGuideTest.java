@@ -18,7 +18,7 @@ class TestingGuideTest {
 
     @BeforeEach
     void openStore() {
-        String uri = "concord:local?serialization.single-node=reject&cluster.name=" + UUID.randomUUID();
+        String uri = "concord:local?serialization.single-node=reject&cluster.name=test-" + UUID.randomUUID();
         manager = Caching.getCachingProvider().getCacheManager(URI.create(uri), null);
     }
 

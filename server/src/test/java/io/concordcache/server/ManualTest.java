@@ -28,7 +28,7 @@ class ManualTest {
     static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final Pattern COMMAND =
             Pattern.compile("(?:^|`|bin/)concord ((?:server|[a-z]+) [^`\n]*[^`\n&|]|status)", Pattern.MULTILINE);
-    private static final Pattern STORE = Pattern.compile("concord:local\\?[^`\\s]+");
+    private static final Pattern STORE = Pattern.compile("concord:local\\?[^`\"\\s]+");
     private static final Pattern BLOCK = Pattern.compile("```(\\w+)\n(.*?)```", Pattern.DOTALL);
 
     private static List<String> pages() throws IOException {
