@@ -71,7 +71,7 @@ final class CacheRecreator {
         }
         Outcome created = store.execute(new Command.CreateCache(Amendment.plain(last)));
         long now = created.afterVersion(); // also if another client recreated it first
-        store.beganAnew();
+        store.onLogReset();
         id = now;
         subscriptions.resubscribeAll(now);
         LOG.warn("the cache '{}' was lost because the members restarted without data; it was recreated empty", name);

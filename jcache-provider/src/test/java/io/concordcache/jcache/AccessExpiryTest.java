@@ -42,7 +42,7 @@ class AccessExpiryTest extends RolesFixture {
                 here.getCacheManager().unwrap(ConcordCacheManager.class).store();
         return ((ClientStore) store.home())
                 .counters().requests().entrySet().stream()
-                        .filter(count -> !count.getKey().matches(".*Lease|Used"))
+                        .filter(count -> !count.getKey().matches(".*Lease|AccessSample"))
                         .mapToLong(Map.Entry::getValue)
                         .sum();
     }

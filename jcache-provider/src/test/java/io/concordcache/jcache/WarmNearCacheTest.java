@@ -101,10 +101,10 @@ class WarmNearCacheTest {
             Map<String, Long> sent = requests();
             sent.replaceAll((type, count) -> count - before.getOrDefault(type, 0L));
             sent.values().removeIf(count -> count == 0);
-            assertThat(sent.getOrDefault(RENEWAL, 0L) + sent.getOrDefault("Used", 0L))
+            assertThat(sent.getOrDefault(RENEWAL, 0L) + sent.getOrDefault("AccessSample", 0L))
                     .isLessThanOrEqualTo(2 + (System.nanoTime() - began) / 250_000_000);
             sent.remove(RENEWAL);
-            sent.remove("Used");
+            sent.remove("AccessSample");
             sent.remove("Caches"); // the periodic check for changed definitions
             return sent;
         }
@@ -175,7 +175,7 @@ class WarmNearCacheTest {
                         client.other.remove(1_001);
                     }))
                     .isEmpty();
-            assertThat(client.sentBy(() -> client.read(1_000))).isEqualTo(Map.of("Dropped", 1L));
+            assertThat(client.sentBy(() -> client.read(1_000))).isEqualTo(Map.of("InvalidationAck", 1L));
             assertThat(client.cache.get(1_000)).isEqualTo("changed");
             assertThat(client.cache.get(1_001)).isNull();
         }
@@ -230,7 +230,7 @@ class WarmNearCacheTest {
             client.read(1);
         }
 
-        assertThat(client.requests().getOrDefault("Used", 0L) - before.getOrDefault("Used", 0L))
+        assertThat(client.requests().getOrDefault("AccessSample", 0L) - before.getOrDefault("AccessSample", 0L))
                 .isLessThanOrEqualTo(1);
     }
 
@@ -294,9 +294,10 @@ class WarmNearCacheTest {
         client.warm(1);
 
         assertThat(client.sentBy(() -> IntStream.range(0, 300).forEach(i -> client.cache.put(0, "v" + i)))
-                        .get("Dropped"))
+                        .get("InvalidationAck"))
                 .isLessThan(50);
-        assertThat(requestsOf(client.otherManager)).doesNotContainKeys(RENEWAL, READ, "AppendAndRead", "Dropped");
+        assertThat(requestsOf(client.otherManager))
+                .doesNotContainKeys(RENEWAL, READ, "AppendAndRead", "InvalidationAck");
     }
 
     @Test

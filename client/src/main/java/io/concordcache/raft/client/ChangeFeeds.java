@@ -139,7 +139,7 @@ final class ChangeFeeds {
                 newest.merge(
                         source.stream.connection(),
                         feed,
-                        (one, other) -> one.told.get() >= other.told.get() ? one : other);
+                        (one, other) -> one.delivered.get() >= other.delivered.get() ? one : other);
             }
         }
         newest.values().forEach(Feed::probe);
@@ -225,7 +225,7 @@ final class ChangeFeeds {
         private final boolean countsEvictions;
         private final boolean ignoresWrites;
         private final Set<Change.Kind> kinds;
-        private final AppliedIndex told = new AppliedIndex();
+        private final AppliedIndex delivered = new AppliedIndex();
         private final CompletableFuture<Void> opened = new CompletableFuture<>();
         private volatile @Nullable ResponseStream stream;
         /** Whether the listener is running, in which case a lag is not the member's fault. */
@@ -305,15 +305,15 @@ final class ChangeFeeds {
 
         /** Returns whether the feed is connected, carries no writes, and has nobody waiting for it. */
         private boolean isPassive() {
-            return ignoresWrites && source != null && told.get() >= wanted.get();
+            return ignoresWrites && source != null && delivered.get() >= wanted.get();
         }
 
         private CompletableFuture<Long> await(long index) {
-            if (told.get() < index) {
+            if (delivered.get() < index) {
                 wanted.accumulateAndGet(index, Math::max);
                 followLog(WRITE_PROGRESS_NANOS);
             }
-            return told.await(index);
+            return delivered.await(index);
         }
 
         /** Keeps a near cache's feed at the end of the log for this long. Returns this feed, or its successor if it was dropped. */
@@ -334,7 +334,7 @@ final class ChangeFeeds {
 
         /** Expects the feed to reach the log index that the client has seen; the next check asks for it. */
         private void probe() {
-            if (told.get() >= wanted.get()) {
+            if (delivered.get() >= wanted.get()) {
                 wanted.accumulateAndGet(reads.seenIndex(), Math::max);
             }
         }
@@ -344,7 +344,7 @@ final class ChangeFeeds {
             Source from = source;
             long index = wanted.get();
             long millis = Math.max(0, TimeUnit.NANOSECONDS.toMillis(reportsUntilNanos - System.nanoTime()));
-            if (from != null && (index > told.get() || millis > 0)) {
+            if (from != null && (index > delivered.get() || millis > 0)) {
                 reportsUpTo = index;
                 from.stream.requestProgress(new Request.Progress(from.streamId, index, millis));
             }
@@ -356,7 +356,7 @@ final class ChangeFeeds {
          */
         private boolean failOverIfStalled() {
             ResponseStream now = stream;
-            long upTo = told.get();
+            long upTo = delivered.get();
             long target =
                     wanted.updateAndGet(index -> Math.min(index, reads.seenIndex())); // a new cluster has a new log
             if (upTo < target && target != reportsUpTo) {
@@ -438,7 +438,7 @@ final class ChangeFeeds {
                     near.endChanges(changes.index());
                 }
                 var unused = servers.runIfSameLog(logGeneration, () -> reads.recordIndex(changes.index()));
-                told.advanceTo(changes.index());
+                delivered.advanceTo(changes.index());
                 if (source == null && !ended) {
                     source = new Source(from, streamId);
                     requestProgress();
@@ -488,7 +488,7 @@ final class ChangeFeeds {
             ResponseStream old = stream;
             if (!ended && old != null && member != null && !servers.isAdvertised(member)) {
                 stream = null;
-                told.advanceTo(-1);
+                delivered.advanceTo(-1);
                 if (near != null) {
                     near.missed();
                 }
@@ -500,7 +500,7 @@ final class ChangeFeeds {
             ended = true;
             source = null;
             all.remove(this);
-            told.advanceTo(Long.MAX_VALUE);
+            delivered.advanceTo(Long.MAX_VALUE);
         }
 
         @Override

@@ -171,7 +171,7 @@ final class ClientLease implements MemberChannels.Listener {
         protocol = Protocol.UNKNOWN;
         long ended = copies.abandonLease();
         if (before != null && ended != SubLeases.NONE) {
-            var unused = channels.call(before, new Request.Dropped(ended, 0, false), TIMEOUT);
+            var unused = channels.call(before, new Request.InvalidationAck(ended, 0, false), TIMEOUT);
         }
     }
 
@@ -205,8 +205,8 @@ final class ClientLease implements MemberChannels.Listener {
     }
 
     @Override
-    public void onPush(Member from, Response news) {
-        if (news instanceof Response.Invalidate drop) {
+    public void onPush(Member from, Response message) {
+        if (message instanceof Response.Invalidate drop) {
             acknowledge(from, drop, copies.drop(invalidation(drop)));
         }
     }
@@ -216,7 +216,7 @@ final class ClientLease implements MemberChannels.Listener {
     }
 
     private void acknowledge(Member from, Response.Invalidate drop, boolean served) {
-        var unused = channels.call(from, new Request.Dropped(drop.lease(), drop.number(), served), TIMEOUT);
+        var unused = channels.call(from, new Request.InvalidationAck(drop.lease(), drop.number(), served), TIMEOUT);
     }
 
     @Override

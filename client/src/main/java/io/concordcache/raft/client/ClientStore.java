@@ -253,7 +253,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
         channels.setListener(connectionListener(servers, lease));
         feeds = new ChangeFeeds(servers, channels, reads, scheduler, settings.operationTimeout(), counters);
         servers.onNewCluster(() -> {
-            beganAnew();
+            onLogReset();
             feeds.onNewLog();
         });
         readerContext = new NearCacheReader.Context(
@@ -291,9 +291,9 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
             }
 
             @Override
-            public void onPush(Member from, Response news) {
+            public void onPush(Member from, Response message) {
                 if (lease != null) {
-                    lease.onPush(from, news);
+                    lease.onPush(from, message);
                 }
             }
 
@@ -577,9 +577,16 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     }
 
     @Override
-    public void beganAnew() {
+    public void onLogReset() {
         reads.reset();
         commit.resetLastStamp();
+    }
+
+    @Override
+    @Deprecated(since = "0.4.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public void beganAnew() {
+        onLogReset();
     }
 
     @Override

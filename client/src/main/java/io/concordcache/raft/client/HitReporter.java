@@ -128,9 +128,9 @@ final class HitReporter {
     }
 
     /** Takes the recorded hits for a lease renewal. */
-    Request.Used takeForRenewal() {
+    Request.AccessSample takeForRenewal() {
         wasRenewed.set(true);
-        return new Request.Used(drain());
+        return new Request.AccessSample(drain());
     }
 
     private void reportUnlessRenewed() {
@@ -149,7 +149,7 @@ final class HitReporter {
         Map<Long, List<Bytes>> keys = drain();
         try {
             if (!keys.isEmpty() && !servers.isInOutage()) {
-                inFlight = channels.call(servers.leaderOrCurrent(), new Request.Used(keys), TIMEOUT);
+                inFlight = channels.call(servers.leaderOrCurrent(), new Request.AccessSample(keys), TIMEOUT);
             }
         } catch (RuntimeException e) {
             LOG.debug("near-cache hits were not reported", e);

@@ -65,7 +65,7 @@ final class LeasedRead {
     static Request unconditional(Request.ConditionalRead request) {
         Request.Read read = new Request.Read(
                 request.cacheId(), request.keys().subList(0, request.wanted()), ReadLevel.LINEARIZABLE, 0);
-        return request.lease() == SubLeases.NONE ? read : new Request.ReadToKeep(read, request.lease());
+        return request.lease() == SubLeases.NONE ? read : new Request.ReadUnderLease(read, request.lease());
     }
 
     /** Updates the near cache. Returns the wanted entries, or null if the response does not determine them. */

@@ -50,8 +50,8 @@ final class CompressionNegotiation {
     }
 
     /** Returns the response to the peer's request, which is granted if the library is available. */
-    ByteBuffer respondTo(ByteBuffer wish) {
-        Compression wanted = wish.hasRemaining() ? ofBit(wish.get()) : null;
+    ByteBuffer respondTo(ByteBuffer proposal) {
+        Compression wanted = proposal.hasRemaining() ? ofBit(proposal.get()) : null;
         String problem = wanted == null ? "it does not support this compression algorithm; upgrade it" : null;
         if (wanted != null) {
             try {

@@ -294,9 +294,9 @@ public final class Link implements Closeable {
     }
 
     private void requestCompression() throws IOException {
-        ByteBuffer wish = agreement.request();
-        if (wish != null) {
-            var unused = send(Kind.COMPRESS, 0, wish);
+        ByteBuffer proposal = agreement.request();
+        if (proposal != null) {
+            var unused = send(Kind.COMPRESS, 0, proposal);
         }
     }
 

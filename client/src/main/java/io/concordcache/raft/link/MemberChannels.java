@@ -46,7 +46,7 @@ public final class MemberChannels implements AutoCloseable {
         default void onCall(Request request) {}
 
         /** Called when a member pushes an unsolicited message. */
-        default void onPush(Member from, Response news) {}
+        default void onPush(Member from, Response message) {}
 
         /** Called when the connection for calls to a member has closed. */
         default void onDisconnect(Member member) {}
@@ -147,11 +147,11 @@ public final class MemberChannels implements AutoCloseable {
         return !(request instanceof Request.Position
                 || request instanceof Request.Fence
                 || request instanceof Request.CachesProbe
-                || request instanceof Request.Used
+                || request instanceof Request.AccessSample
                 || request instanceof Request.Lease
                 || request instanceof Request.ResumableLease
                 || (request instanceof Request.ConditionalRead read && read.wanted() == 0)
-                || request instanceof Request.Dropped);
+                || request instanceof Request.InvalidationAck);
     }
 
     /** Sends a request to a member that may still be starting: keeps trying to connect until the timeout. */

@@ -30,12 +30,12 @@ public final class ResponseMapper {
         if (response instanceof Response.NotLeader) {
             throw new GroupCommit.NotAppendedException("the contacted member is not the leader", null);
         }
-        StoreException told = response == null ? null : toException(response);
-        if (told instanceof RequestRejectedException) {
-            throw told;
+        StoreException reported = response == null ? null : toException(response);
+        if (reported instanceof RequestRejectedException) {
+            throw reported;
         }
-        if (told instanceof StoreUnavailableException) {
-            throw new GroupCommit.NotAppendedException(String.valueOf(told.getMessage()), null);
+        if (reported instanceof StoreUnavailableException) {
+            throw new GroupCommit.NotAppendedException(String.valueOf(reported.getMessage()), null);
         }
         throw new IllegalStateException("unexpected response from the leader: " + response);
     }

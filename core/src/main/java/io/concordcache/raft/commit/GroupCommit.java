@@ -449,10 +449,10 @@ public final class GroupCommit implements AutoCloseable {
             }
             next = closed == null ? takeNext() : null;
         }
-        StoreException told =
+        StoreException reported =
                 batch.doubtful && !batch.isRegistration() ? unknown("a retry was rejected", failure) : failure;
-        batch.endSpan(told);
-        ended.forEach(pending -> pending.completeExceptionally(told));
+        batch.endSpan(reported);
+        ended.forEach(pending -> pending.completeExceptionally(reported));
         if (next != null) {
             sendAfter(batch, next);
         }

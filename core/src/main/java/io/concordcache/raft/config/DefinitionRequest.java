@@ -79,7 +79,7 @@ public record DefinitionRequest(CacheDefinition definition, boolean isOwner, Set
         try {
             Definitions.Changed changed = isEmpty()
                     ? unchanged
-                    : Definitions.say(
+                    : Definitions.request(
                             store,
                             before.name(),
                             last -> CacheResolver.update(last, before, this),

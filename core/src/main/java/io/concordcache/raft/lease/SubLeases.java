@@ -122,7 +122,7 @@ public final class SubLeases {
         /** Least recently granted first. */
         final Map<KeyHolderIndex.HeldKey<Lease>, Registration> copies = new LinkedHashMap<>();
         /** Unacknowledged invalidations by number, oldest first. */
-        final Map<Long, PendingInvalidation> told = new LinkedHashMap<>();
+        final Map<Long, PendingInvalidation> unacknowledged = new LinkedHashMap<>();
 
         long end;
         boolean calledBack;
@@ -294,12 +294,12 @@ public final class SubLeases {
         leases.remove(lease.number);
         lapsed.put(lease.number, lease);
         lease.hasLapsed = true;
-        for (PendingInvalidation told : lease.told.values()) {
-            release(told.index);
-            told.drop.keys().forEach(key -> collect(lease, key));
-            lease.caches.addAll(told.drop.caches());
+        for (PendingInvalidation pending : lease.unacknowledged.values()) {
+            release(pending.index);
+            pending.drop.keys().forEach(key -> collect(lease, key));
+            lease.caches.addAll(pending.drop.caches());
         }
-        lease.told.clear();
+        lease.unacknowledged.clear();
         lease.missed = null;
     }
 
@@ -350,12 +350,13 @@ public final class SubLeases {
 
     /** Returns whether an acknowledgement is so overdue that extending the lease would only delay writes. */
     private boolean isLate(Lease lease, long now) {
-        return !lease.told.isEmpty() && now - lease.told.values().iterator().next().since > longest / RENEWALS;
+        return !lease.unacknowledged.isEmpty()
+                && now - lease.unacknowledged.values().iterator().next().since > longest / RENEWALS;
     }
 
     private @Nullable Invalidation surplus(Lease lease, long now) {
         long many = Math.max(lease.copies.size() - mostCopies, overBudget(lease));
-        if (many <= 0 || lease.told.values().stream().anyMatch(told -> !told.surplus.isEmpty())) {
+        if (many <= 0 || lease.unacknowledged.values().stream().anyMatch(pending -> !pending.surplus.isEmpty())) {
             return null;
         }
         List<Registration> oldest = lease.copies.values().stream().limit(many).toList();
@@ -391,7 +392,7 @@ public final class SubLeases {
         long waiting = 0;
         for (Lease lease : leases.values()) {
             copies += lease.copies.size();
-            waiting += lease.told.size();
+            waiting += lease.unacknowledged.size();
         }
         return new Counts(leases.size(), copies, invalidationsSent, waiting);
     }
@@ -415,8 +416,8 @@ public final class SubLeases {
         lapsed.remove(lease.number);
         countQueued(lease, -lease.queuedBytes);
         List.copyOf(lease.copies.values()).forEach(this::forget);
-        lease.told.values().forEach(told -> release(told.index));
-        lease.told.clear();
+        lease.unacknowledged.values().forEach(pending -> release(pending.index));
+        lease.unacknowledged.clear();
     }
 
     private void expireLeases(long now) {
@@ -427,7 +428,7 @@ public final class SubLeases {
         long next = now + longest;
         for (Lease lease : List.copyOf(leases.values())) {
             if (now - lease.end > 0) {
-                if (lease.told.values().stream().anyMatch(told -> told.index != Long.MAX_VALUE)) {
+                if (lease.unacknowledged.values().stream().anyMatch(pending -> pending.index != Long.MAX_VALUE)) {
                     probation.start(lease.client, now, lease.isResumable);
                 }
                 lapses++;
@@ -539,7 +540,7 @@ public final class SubLeases {
         while (!expiring.isEmpty() && expiring.first().expiresAtMillis <= newestMillis) {
             touching.drop(expiring.first());
         }
-        return touching.told.isEmpty() ? List.of() : touching.drain(now);
+        return touching.affected.isEmpty() ? List.of() : touching.drain(now);
     }
 
     /** Optional, before a release is appended: narrows its invalidations from the candidates of the move to the frozen slots. */
@@ -551,10 +552,10 @@ public final class SubLeases {
     private void reached(long at) {
         if (at <= newestIndex && !heldBack.isEmpty() && heldBack.lastKey() > at) {
             for (Lease lease : leases.values()) {
-                for (PendingInvalidation told : lease.told.values()) {
-                    if (told.index > at && told.index != Long.MAX_VALUE) {
-                        release(told.index);
-                        told.index = at;
+                for (PendingInvalidation pending : lease.unacknowledged.values()) {
+                    if (pending.index > at && pending.index != Long.MAX_VALUE) {
+                        release(pending.index);
+                        pending.index = at;
                         hold(at);
                     }
                 }
@@ -565,7 +566,7 @@ public final class SubLeases {
 
     /** Unregisters the keys that a log entry writes, and collects the invalidations to send. */
     private final class InvalidationCollector implements Command.Touched {
-        final Set<Lease> told = new LinkedHashSet<>();
+        final Set<Lease> affected = new LinkedHashSet<>();
         long index;
 
         @Override
@@ -605,7 +606,7 @@ public final class SubLeases {
         void drop(Registration note) {
             forget(note);
             collect(note.lease, note.held.slot);
-            told.add(note.lease);
+            affected.add(note.lease);
         }
 
         @Override
@@ -618,21 +619,21 @@ public final class SubLeases {
                         forget(note);
                     }
                     lease.caches.add(cacheId);
-                    told.add(lease);
+                    affected.add(lease);
                 }
             }
         }
 
         List<Invalidation> drain(long now) {
-            List<Invalidation> drops = new ArrayList<>(told.size());
-            for (Lease lease : told) {
+            List<Invalidation> drops = new ArrayList<>(affected.size());
+            for (Lease lease : affected) {
                 if (!lease.hasLapsed) {
                     drops.add(takeCollected(lease, index, now));
                 } else if (lease.queuedBytes > MAX_QUEUED_BYTES) {
                     forget(lease);
                 }
             }
-            told.clear();
+            affected.clear();
             return drops;
         }
     }
@@ -659,7 +660,7 @@ public final class SubLeases {
     }
 
     private List<Invalidation> revokeAllFrom(long at, long now) {
-        touching.told.clear();
+        touching.affected.clear();
         List.copyOf(lapsed.values()).forEach(this::forget);
         writeSketch.writeAll(at);
         List<Invalidation> drops = new ArrayList<>();
@@ -677,11 +678,11 @@ public final class SubLeases {
         return drops;
     }
 
-    private Invalidation addPending(Lease lease, PendingInvalidation told) {
+    private Invalidation addPending(Lease lease, PendingInvalidation pending) {
         invalidationsSent++;
-        lease.told.put(told.drop.number(), told);
-        hold(told.index);
-        return told.drop;
+        lease.unacknowledged.put(pending.drop.number(), pending);
+        hold(pending.index);
+        return pending.drop;
     }
 
     private void hold(long at) {
@@ -707,19 +708,19 @@ public final class SubLeases {
      */
     public synchronized void acknowledge(long lease, long number, boolean served) {
         Lease of = leases.get(lease);
-        PendingInvalidation told = of == null ? null : of.told.remove(number);
-        if (of == null || told == null) {
+        PendingInvalidation pending = of == null ? null : of.unacknowledged.remove(number);
+        if (of == null || pending == null) {
             return;
         }
-        release(told.index);
-        if (told.drop.everything()) {
+        release(pending.index);
+        if (pending.drop.everything()) {
             forget(of);
-        } else if (told.drop.equals(of.missed)) {
+        } else if (pending.drop.equals(of.missed)) {
             of.missed = null;
-        } else if (told.surplus.isEmpty()) {
-            told.drop.keys().forEach(key -> writeSketch.recordInvalidation(key, served));
+        } else if (pending.surplus.isEmpty()) {
+            pending.drop.keys().forEach(key -> writeSketch.recordInvalidation(key, served));
         } else {
-            told.surplus.forEach(this::forget); // keeps the keys that were read again since
+            pending.surplus.forEach(this::forget); // keeps the keys that were read again since
         }
     }
 

@@ -181,6 +181,16 @@ public interface CacheStore extends AutoCloseable {
      * Notifies a client that the servers restarted with an empty log, as in-memory servers do, so that it discards what
      * it knew of the old log. Other stores ignore this.
      */
+    default void onLogReset() {
+        beganAnew();
+    }
+
+    /**
+     * The former name of {@link #onLogReset}, which calls it by default.
+     *
+     * @deprecated call and override {@link #onLogReset}
+     */
+    @Deprecated(since = "0.4.0")
     default void beganAnew() {}
 
     /**

@@ -63,19 +63,31 @@ public final class Definitions {
      * Applies the definition that a node's settings or code request. A value that differs from the last requested one
      * takes effect. A value that does not differ changes nothing, so a manual change made since then is kept.
      *
-     * @param say updates the last requested definition with the values that this node specifies, leaving the others
+     * @param requested updates the last requested definition with the values that this node specifies, leaving the others
      *     unchanged
      * @param by describes who makes the change; called only if something changes
      * @throws RequestRejectedException if there is no such cache, or the caller may not change it
      * @throws StoreException if the store does not respond
      */
-    public static Changed say(CacheStore store, String name, UnaryOperator<CacheDefinition> say, Supplier<String> by) {
-        return update(store, name, inForce -> applyRequested(inForce, say), by);
+    public static Changed request(
+            CacheStore store, String name, UnaryOperator<CacheDefinition> requested, Supplier<String> by) {
+        return update(store, name, inForce -> applyRequested(inForce, requested), by);
     }
 
-    private static Next applyRequested(CacheDefinition inForce, UnaryOperator<CacheDefinition> say) {
+    /**
+     * The former name of {@link #request}.
+     *
+     * @deprecated use {@link #request}
+     */
+    @Deprecated(since = "0.4.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public static Changed say(CacheStore store, String name, UnaryOperator<CacheDefinition> say, Supplier<String> by) {
+        return request(store, name, say, by);
+    }
+
+    private static Next applyRequested(CacheDefinition inForce, UnaryOperator<CacheDefinition> requested) {
         CacheDefinition last = Amendment.asked(inForce);
-        CacheDefinition asked = Amendment.plain(say.apply(last));
+        CacheDefinition asked = Amendment.plain(requested.apply(last));
         boolean expires = !asked.expiry().equals(last.expiry())
                 || !CacheProperty.attributesWithoutOrigins(asked).equals(CacheProperty.attributesWithoutOrigins(last));
         CacheDefinition now = Amendment.plain(inForce);
@@ -140,7 +152,7 @@ public final class Definitions {
      *
      * @throws StoreException if the store does not respond
      */
-    public static Command.Write living(CacheStore store, CacheInfo cache, Command.Write write) {
+    public static Command.Write resolveExpiry(CacheStore store, CacheInfo cache, Command.Write write) {
         if (!Amendment.isIn(cache.definition())
                 || !(write.then() instanceof Mutation.Put put)
                 || !put.expiry().equals(Expiry.BY_RULE)) {
@@ -149,6 +161,17 @@ public final class Definitions {
         boolean exists = store.get(cache.id(), write.key(), ReadLevel.LINEARIZABLE) != null;
         Mutation then = new Mutation.Put(put.value(), Amendment.life(cache.definition(), exists));
         return new Command.Write(write.cacheId(), write.key(), write.when(), then, write.returning(), write.lock());
+    }
+
+    /**
+     * The former name of {@link #resolveExpiry}.
+     *
+     * @deprecated use {@link #resolveExpiry}
+     */
+    @Deprecated(since = "0.4.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public static Command.Write living(CacheStore store, CacheInfo cache, Command.Write write) {
+        return resolveExpiry(store, cache, write);
     }
 
     /**

@@ -73,8 +73,19 @@ public record Member(String id, String host, int port) {
     /**
      * Returns whether this is a later incarnation: the member rejoined under a new id after losing its data directory.
      */
-    public boolean isLaterLife() {
+    public boolean isLaterIncarnation() {
         return id.indexOf(INCARNATION_SEPARATOR) >= 0;
+    }
+
+    /**
+     * The former name of {@link #isLaterIncarnation}.
+     *
+     * @deprecated use {@link #isLaterIncarnation}
+     */
+    @Deprecated(since = "0.4.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public boolean isLaterLife() {
+        return isLaterIncarnation();
     }
 
     /**
@@ -82,8 +93,19 @@ public record Member(String id, String host, int port) {
      *
      * @param number identifies the incarnation
      */
-    public Member nextLife(int number) {
+    public Member nextIncarnation(int number) {
         return new Member(name() + INCARNATION_SEPARATOR + HexFormat.of().toHexDigits(number), host, port);
+    }
+
+    /**
+     * The former name of {@link #nextIncarnation}.
+     *
+     * @deprecated use {@link #nextIncarnation}
+     */
+    @Deprecated(since = "0.4.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public Member nextLife(int number) {
+        return nextIncarnation(number);
     }
 
     /** Returns {@code host:port}. */

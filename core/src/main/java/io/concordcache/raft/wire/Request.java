@@ -142,7 +142,7 @@ public sealed interface Request {
      *
      * @param lease the lease number
      */
-    record ReadToKeep(Read read, long lease) implements Request {
+    record ReadUnderLease(Read read, long lease) implements Request {
         @Override
         public String name() {
             return read.name();
@@ -165,7 +165,7 @@ public sealed interface Request {
      * @param localHits the reads that its near caches have served since its last request
      * @param hits a sample of them; ignored if the client may not read these caches
      */
-    record ResumableLease(String client, long lease, long localHits, Used hits) implements Request {
+    record ResumableLease(String client, long lease, long localHits, AccessSample hits) implements Request {
         @Override
         public void needs(Needs needs) {
             needs.anyRole();
@@ -173,7 +173,7 @@ public sealed interface Request {
     }
 
     /**
-     * A linearizable, atomic {@link ReadToKeep} that omits the values which the client already has.
+     * A linearizable, atomic {@link ReadUnderLease} that omits the values which the client already has.
      *
      * @param versions for each key, the version that the client has; 0 for none, or {@link #JUST_WRITTEN}
      * @param wanted how many of the first keys the application reads. The others are only revalidated: they do not count as accessed,
@@ -239,7 +239,14 @@ public sealed interface Request {
      * @param number the number of that invalidation; 0 if the client has released the lease
      * @param served whether any invalidated entry had served a read
      */
-    record Dropped(long lease, long number, boolean served) implements Request {
+    record InvalidationAck(long lease, long number, boolean served) implements Request {
+
+        /** The name that released versions use in spans and logs. */
+        @Override
+        public String name() {
+            return "dropped";
+        }
+
         @Override
         public void needs(Needs needs) {
             // open to all
@@ -263,11 +270,17 @@ public sealed interface Request {
     }
 
     /** Reports a sample of the keys read at a member, by cache id, for the leader's eviction policy. */
-    record Used(Map<Long, List<Bytes>> keys) implements Request {
-        public Used {
+    record AccessSample(Map<Long, List<Bytes>> keys) implements Request {
+        public AccessSample {
             Map<Long, List<Bytes>> copy = new TreeMap<>();
             keys.forEach((cacheId, some) -> copy.put(cacheId, List.copyOf(some)));
             keys = Collections.unmodifiableMap(copy);
+        }
+
+        /** The name that released versions use in spans and logs. */
+        @Override
+        public String name() {
+            return "used";
         }
 
         @Override

@@ -49,15 +49,15 @@ public final class RequestCodec {
         TRANSFER,
         SNAPSHOT,
         POSITION,
-        USED,
+        ACCESS_SAMPLE,
         FENCE,
         BACKUP,
         FETCH,
         TOKEN,
         APPEND_AND_TELL_TERM,
         LEASE,
-        READ_TO_KEEP,
-        DROPPED,
+        READ_UNDER_LEASE,
+        INVALIDATION_ACK,
         PROBE_WITH_CLIENTS,
         STATUS_WITH_CLIENTS,
         RECOVER,
@@ -136,8 +136,8 @@ public final class RequestCodec {
         } else if (request instanceof Request.Read read) {
             EnumCodec.write(out, RequestTag.READ);
             writeRead(out, read);
-        } else if (request instanceof Request.ReadToKeep kept) {
-            EnumCodec.write(out, RequestTag.READ_TO_KEEP);
+        } else if (request instanceof Request.ReadUnderLease kept) {
+            EnumCodec.write(out, RequestTag.READ_UNDER_LEASE);
             out.writeLong(kept.lease());
             writeRead(out, kept.read());
         } else if (request instanceof Request.Lease lease) {
@@ -149,7 +149,7 @@ public final class RequestCodec {
             out.writeString(lease.client());
             out.writeLong(lease.lease());
             out.writeVarLong(lease.localHits());
-            writeUsed(out, lease.hits());
+            writeAccessSample(out, lease.hits());
         } else if (request instanceof Request.ConditionalRead read) {
             EnumCodec.write(out, RequestTag.CONDITIONAL_READ);
             writeConditionalRead(out, read);
@@ -157,14 +157,14 @@ public final class RequestCodec {
             EnumCodec.write(out, RequestTag.APPEND_AND_READ);
             writeList(out, both.reads(), RequestCodec::writeConditionalRead);
             CommandCodec.writeRequest(out, both.entry());
-        } else if (request instanceof Request.Dropped dropped) {
-            EnumCodec.write(out, RequestTag.DROPPED);
-            out.writeLong(dropped.lease());
-            out.writeLong(dropped.number());
-            out.writeByte(dropped.served() ? 1 : 0);
-        } else if (request instanceof Request.Used used) {
-            EnumCodec.write(out, RequestTag.USED);
-            writeUsed(out, used);
+        } else if (request instanceof Request.InvalidationAck ack) {
+            EnumCodec.write(out, RequestTag.INVALIDATION_ACK);
+            out.writeLong(ack.lease());
+            out.writeLong(ack.number());
+            out.writeByte(ack.served() ? 1 : 0);
+        } else if (request instanceof Request.AccessSample sample) {
+            EnumCodec.write(out, RequestTag.ACCESS_SAMPLE);
+            writeAccessSample(out, sample);
         } else if (request instanceof Request.Fence) {
             EnumCodec.write(out, RequestTag.FENCE);
         } else if (request instanceof Request.CachesProbe probe) {
@@ -323,20 +323,20 @@ public final class RequestCodec {
             case APPEND_AND_TELL_TERM -> readAppend(in, true);
             case FORWARD -> new Request.Forward(CommandCodec.readRequest(in, 0));
             case READ -> readRead(in);
-            case READ_TO_KEEP -> {
+            case READ_UNDER_LEASE -> {
                 long lease = in.readLong();
-                yield new Request.ReadToKeep(readRead(in), lease);
+                yield new Request.ReadUnderLease(readRead(in), lease);
             }
             case LEASE -> new Request.Lease(in.readString(), in.readLong());
             case RESUMABLE_LEASE ->
-                new Request.ResumableLease(in.readString(), in.readLong(), in.readVarLong(), readUsed(in));
+                new Request.ResumableLease(in.readString(), in.readLong(), in.readVarLong(), readAccessSample(in));
             case CONDITIONAL_READ -> readConditionalRead(in);
             case APPEND_AND_READ -> {
                 List<Request.ConditionalRead> reads = readList(in, RequestCodec::readConditionalRead);
                 yield new Request.AppendAndRead(CommandCodec.readRequest(in, 0), reads);
             }
-            case DROPPED -> new Request.Dropped(in.readLong(), in.readLong(), in.readByte() != 0);
-            case USED -> readUsed(in);
+            case INVALIDATION_ACK -> new Request.InvalidationAck(in.readLong(), in.readLong(), in.readByte() != 0);
+            case ACCESS_SAMPLE -> readAccessSample(in);
             case FENCE -> new Request.Fence();
             case CACHES_PROBE -> new Request.CachesProbe(in.readLong());
             case RELAY -> new Request.Relay(in.readString());
@@ -448,20 +448,20 @@ public final class RequestCodec {
         return new Request.Append(CommandCodec.readRequest(in, 0), from, wantsTerm);
     }
 
-    private static void writeUsed(ByteWriter out, Request.Used used) {
-        writeList(out, List.copyOf(used.keys().entrySet()), (to, cache) -> {
+    private static void writeAccessSample(ByteWriter out, Request.AccessSample sample) {
+        writeList(out, List.copyOf(sample.keys().entrySet()), (to, cache) -> {
             to.writeLong(cache.getKey());
             writeList(to, cache.getValue(), ByteWriter::writeBytes);
         });
     }
 
-    private static Request.Used readUsed(ByteReader in) {
+    private static Request.AccessSample readAccessSample(ByteReader in) {
         Map<Long, List<Bytes>> keys = new TreeMap<>();
         for (int left = in.readCount(); left > 0; left--) {
             long cacheId = in.readLong();
             keys.put(cacheId, readList(in, ByteReader::readBytes));
         }
-        return new Request.Used(keys);
+        return new Request.AccessSample(keys);
     }
 
     private static void writePeerIdentity(ByteWriter out, Request.PeerIdentity starting) {

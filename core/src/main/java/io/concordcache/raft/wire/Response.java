@@ -262,7 +262,7 @@ public sealed interface Response {
     record LeaseGrant(long lease, long nanos, @Nullable Invalidate surplus) implements Response {}
 
     /**
-     * The response to a {@link Request.ReadToKeep}.
+     * The response to a {@link Request.ReadUnderLease}.
      *
      * @param cacheable for each entry, whether the client may cache it under its lease
      */

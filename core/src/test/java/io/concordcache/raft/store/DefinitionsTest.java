@@ -49,8 +49,8 @@ class DefinitionsTest {
         return Objects.requireNonNull(store.cache(NAME));
     }
 
-    private String say(long maxEntries, long minutes) {
-        return Definitions.say(store, NAME, last -> definition(maxEntries, minutes), () -> "a node")
+    private String request(long maxEntries, long minutes) {
+        return Definitions.request(store, NAME, last -> definition(maxEntries, minutes), () -> "a node")
                 .what();
     }
 
@@ -60,34 +60,34 @@ class DefinitionsTest {
 
     @Test
     void aNewlyRequestedValueAppliesToAllNodes() {
-        assertThat(say(100, 30)).isEmpty();
+        assertThat(request(100, 30)).isEmpty();
         assertThat(Amendment.isIn(now().definition())).isFalse();
-        assertThat(say(500, 20)).isEqualTo("max-entries 100 -> 500, time-to-live 30m -> 20m");
+        assertThat(request(500, 20)).isEqualTo("max-entries 100 -> 500, time-to-live 30m -> 20m");
         assertThat(now().id()).isEqualTo(id);
         assertThat(Amendment.plain(now().definition())).isEqualTo(definition(500, 20));
         assertThat(Amendment.by(now().definition())).isEqualTo("a node");
-        assertThat(say(500, 20)).isEmpty();
-        assertThat(say(100, 20)).isEqualTo("max-entries 500 -> 100");
+        assertThat(request(500, 20)).isEmpty();
+        assertThat(request(100, 20)).isEqualTo("max-entries 500 -> 100");
         assertThat(store.caches()).containsExactly(now());
     }
 
     @Test
     void aManualChangeLastsUntilANewValueIsRequested() {
         assertThat(change(now -> definition(7, 30))).isEqualTo("max-entries 100 -> 7");
-        assertThat(say(100, 30)).isEmpty();
+        assertThat(request(100, 30)).isEmpty();
         assertThat(now().definition().maxEntries()).isEqualTo(7);
-        assertThat(say(100, 20)).isEqualTo("time-to-live 30m -> 20m");
+        assertThat(request(100, 20)).isEqualTo("time-to-live 30m -> 20m");
         assertThat(now().definition().maxEntries()).isEqualTo(7);
-        assertThat(say(8, 20)).isEqualTo("max-entries 7 -> 8");
+        assertThat(request(8, 20)).isEqualTo("max-entries 7 -> 8");
         assertThat(change(now -> definition(9, 20))).isEqualTo("max-entries 8 -> 9");
-        assertThat(say(9, 20)).isEmpty();
-        assertThat(say(8, 20)).isEqualTo("max-entries 9 -> 8");
+        assertThat(request(9, 20)).isEmpty();
+        assertThat(request(8, 20)).isEqualTo("max-entries 9 -> 8");
     }
 
     @Test
     void amendmentsAreDestroyedWithTheirCache() {
-        say(500, 20);
-        say(600, 20);
+        request(500, 20);
+        request(600, 20);
         change(now -> definition(700, 20));
         assertThat(Amendment.ids(now().definition())).hasSize(1);
         assertThat(Definitions.destroy(store, now()).held()).isTrue();
@@ -95,7 +95,7 @@ class DefinitionsTest {
         id = store.execute(new Command.CreateCache(definition(100, 30))).afterVersion();
         assertThat(now().definition()).isEqualTo(definition(100, 30));
         store.execute(new Command.DestroyCache(id));
-        assertThatThrownBy(() -> say(1, 1))
+        assertThatThrownBy(() -> request(1, 1))
                 .isInstanceOf(RequestRejectedException.class)
                 .hasMessageContaining("there is no cache 'orders'");
     }
@@ -103,11 +103,11 @@ class DefinitionsTest {
     /** All replicas must agree, and older releases know only the original definition. */
     @Test
     void replicasUseTheOriginalRuleAndWritersSendTheNewTtl() {
-        say(100, 20);
+        request(100, 20);
         Command.Write byRule = new Command.Write(id, KEY, Condition.ANY, new Mutation.Put(KEY, Expiry.BY_RULE));
         store.execute(byRule);
         assertThat(entry().expiresAtMillis()).isEqualTo(1_000 + 30 * MINUTE);
-        store.execute(Definitions.living(store, now(), byRule));
+        store.execute(Definitions.resolveExpiry(store, now(), byRule));
         assertThat(entry().expiresAtMillis()).isEqualTo(1_000 + 20 * MINUTE);
     }
 

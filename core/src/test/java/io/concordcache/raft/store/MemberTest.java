@@ -32,12 +32,12 @@ class MemberTest {
     @Test
     void aNewIncarnationKeepsTheName() {
         for (Member member : List.of(Member.parse("m1=a:1"), Member.parse("[::1]:7800"))) {
-            Member next = member.nextLife(0x12AB).nextLife(-1);
+            Member next = member.nextIncarnation(0x12AB).nextIncarnation(-1);
             assertThat(next.id()).isEqualTo(member.id() + "+ffffffff");
             assertThat(next.name()).isEqualTo(member.id());
             assertThat(next.address()).isEqualTo(member.address());
-            assertThat(next.isLaterLife()).isTrue();
-            assertThat(member.isLaterLife()).isFalse();
+            assertThat(next.isLaterIncarnation()).isTrue();
+            assertThat(member.isLaterIncarnation()).isFalse();
         }
     }
 }

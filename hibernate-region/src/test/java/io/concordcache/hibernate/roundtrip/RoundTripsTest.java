@@ -100,7 +100,7 @@ class RoundTripsTest {
         return new Cost(
                 factory.getStatistics().getPrepareStatementCount(),
                 waits,
-                requests("Read", "ReadToKeep", "ConditionalRead", "Append", "AppendAndRead", "Forward"));
+                requests("Read", "ReadUnderLease", "ConditionalRead", "Append", "AppendAndRead", "Forward"));
     }
 
     private Cost cost(SessionFactory factory, Runnable work) {

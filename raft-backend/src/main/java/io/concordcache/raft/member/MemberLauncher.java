@@ -93,7 +93,7 @@ final class MemberLauncher {
                 if (!Files.exists(directory.path().resolve(ClusterSettings.MEMBER_FILE))
                         && handover.predecessor() != null) {
                     predecessor = handover.predecessor();
-                    self = self.nextLife(new SecureRandom().nextInt());
+                    self = self.nextIncarnation(new SecureRandom().nextInt());
                 }
             }
         } catch (IOException e) {

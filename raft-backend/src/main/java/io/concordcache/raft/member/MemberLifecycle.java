@@ -146,7 +146,7 @@ final class MemberLifecycle {
     private static boolean needsOperatorToAdd(ClusterSettings cluster) {
         return cluster.joining()
                 && !cluster.hasDynamicMembership()
-                && !cluster.self().isLaterLife();
+                && !cluster.self().isLaterIncarnation();
     }
 
     private void logStartup() {
@@ -226,7 +226,7 @@ final class MemberLifecycle {
             }
             pauseStart(START_PAUSE_MILLIS);
         }
-        if (cluster.self().isLaterLife()) {
+        if (cluster.self().isLaterIncarnation()) {
             awaitConnections();
             if (ended().isDone()) {
                 return false;

@@ -27,7 +27,7 @@ public final class AdmissionPolicy {
      */
     public static Outcome decide(
             ClusterSettings cluster, ClusterId clusterId, Membership now, Member added, Predicate<Member> isRunning) {
-        if (added.isLaterLife() && now.all().contains(added)) {
+        if (added.isLaterIncarnation() && now.all().contains(added)) {
             return new Admitted(now);
         }
         List<Member> replaced = new ArrayList<>();
@@ -36,7 +36,7 @@ public final class AdmissionPolicy {
             if (!sameName && !known.address().equals(added.address())) {
                 continue;
             }
-            if (!added.isLaterLife() || !(sameName || cluster.hasDynamicMembership())) {
+            if (!added.isLaterIncarnation() || !(sameName || cluster.hasDynamicMembership())) {
                 return new Refused("there is already a member " + known);
             }
             if (isRunning.test(known)) {
@@ -58,7 +58,7 @@ public final class AdmissionPolicy {
         // A recovery drops members that the list still names, and they return without a command.
         boolean wasDropped = clusterId.epoch() > 0
                 && cluster.members().stream().anyMatch(listed -> listed.name().equals(added.name()));
-        return added.isLaterLife() && !wasDropped
+        return added.isLaterIncarnation() && !wasDropped
                 ? new Refused(added.name() + " is not a member; start it with join and an empty directory, then run:"
                         + " concord members add " + IncarnationChooser.first(added))
                 : new Admitted(now.withVoter(added));

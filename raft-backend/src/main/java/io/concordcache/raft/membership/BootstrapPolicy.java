@@ -40,7 +40,7 @@ final class BootstrapPolicy {
                     .orElse(null);
             // The id of a later incarnation implies its directory; that of a first one does not.
             boolean isMeant = here.callerIncarnation() == peers.own().incarnation()
-                    || (self.isLaterLife() && self.equals(listed));
+                    || (self.isLaterIncarnation() && self.equals(listed));
             if (listed != null && isMeant) {
                 return new Decision.Bootstrap(
                         listed,
@@ -71,7 +71,7 @@ final class BootstrapPolicy {
         }
         boolean all = without.size() == list.size();
         if (!all) { // the old cluster may mistake a first incarnation for the member that it knows
-            without.values().removeIf(here -> !here.member().isLaterLife());
+            without.values().removeIf(here -> !here.member().isLaterIncarnation());
         }
         boolean isLed = peers.others().stream().anyMatch(here -> here.leader() != null);
         boolean isMajority = context.cluster().startsEmpty() && without.size() > list.size() / 2;
@@ -123,7 +123,7 @@ final class BootstrapPolicy {
             ProbeResult here = without.get(listed.name());
             Member member = all && here != null
                     ? here.member()
-                    : listed.nextLife((int) context.random().getAsLong());
+                    : listed.nextIncarnation((int) context.random().getAsLong());
             members.add(member);
             if (listed.name().equals(self.name())) {
                 self = member;

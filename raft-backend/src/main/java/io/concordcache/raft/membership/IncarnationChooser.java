@@ -31,7 +31,7 @@ public final class IncarnationChooser {
         // A bootstrap may have been decided with this directory meanwhile.
         return !stored.hasGroup()
                 && !stored.isInitialMember()
-                && !stored.member().isLaterLife()
+                && !stored.member().isLaterIncarnation()
                 && !cluster.startsEmpty();
     }
 
@@ -47,7 +47,7 @@ public final class IncarnationChooser {
     public static Member forEmptyDirectory(ClusterSettings cluster, LongSupplier random) {
         Member first = first(cluster.self());
         return cluster.startsEmpty() || (cluster.hasDynamicMembership() && cluster.joining())
-                ? first.nextLife((int) random.getAsLong())
+                ? first.nextIncarnation((int) random.getAsLong())
                 : first;
     }
 

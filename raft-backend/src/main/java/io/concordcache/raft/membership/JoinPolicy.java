@@ -57,7 +57,7 @@ final class JoinPolicy {
                 decided = null;
             }
         }
-        boolean isFirstStart = !cluster.self().isLaterLife() && !cluster.joining();
+        boolean isFirstStart = !cluster.self().isLaterIncarnation() && !cluster.joining();
         String mismatch = decided != null || isFirstStart || cluster.startsEmpty() ? mismatch(peers) : null;
         if (mismatch != null) {
             return new Decision.Stop(mismatch);
@@ -150,7 +150,7 @@ final class JoinPolicy {
         if (running == null) {
             return new Decision.Wait(whyNotJoined(context, peers, wanted, withoutCluster(peers)));
         }
-        if (!cluster.self().isLaterLife() && knowsName(running)) {
+        if (!cluster.self().isLaterIncarnation() && knowsName(running)) {
             return lostDirectory(running);
         }
         // The epoch comes with the log.

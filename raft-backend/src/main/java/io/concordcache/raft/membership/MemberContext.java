@@ -29,7 +29,7 @@ public record MemberContext(
     }
 
     Member nextIncarnation() {
-        return self().nextLife((int) random.getAsLong());
+        return self().nextIncarnation((int) random.getAsLong());
     }
 
     ClusterId newClusterId(long epoch) {

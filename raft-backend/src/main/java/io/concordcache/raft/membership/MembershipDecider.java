@@ -210,7 +210,7 @@ public final class MembershipDecider {
         if (own.leader() != null || !peers.hasQuorum(own)) {
             electionPossibleSince = nowNanos;
         }
-        boolean awaitsAdmission = !wasMember && (context.self().isLaterLife() || waitsForOperator());
+        boolean awaitsAdmission = !wasMember && (context.self().isLaterIncarnation() || waitsForOperator());
         Decision decision = awaitsAdmission ? awaitAdmission(peers, nowNanos) : asMember(peers, nowNanos);
         hasProbed = true;
         return decision;
@@ -413,7 +413,7 @@ public final class MembershipDecider {
     private boolean waitsForOperator() {
         return context.cluster().joining()
                 && !context.cluster().hasDynamicMembership()
-                && !context.self().isLaterLife();
+                && !context.self().isLaterIncarnation();
     }
 
     private static boolean hasPassed(Duration time, long sinceNanos, long nowNanos) {

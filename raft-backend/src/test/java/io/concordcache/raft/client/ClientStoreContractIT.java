@@ -45,7 +45,7 @@ class ClientStoreContractIT extends CacheStoreContract {
             Bytes key = Bytes.wrap(new byte[] {1});
             client.execute(new Command.Write(id, key, Condition.ANY, new Mutation.Put(key, Expiry.ETERNAL)));
             assertThat(client.get(id, key, ReadLevel.LINEARIZABLE).version()).isEqualTo(client.lastStamp());
-            client.beganAnew();
+            client.onLogReset();
             assertThat(client.lastStamp()).isZero();
             client.execute(new Command.DestroyCache(id));
         }

@@ -247,7 +247,7 @@ class DynamicMembershipIT {
             cluster.stop("m2");
             assertServes(cluster.startMember(cluster.members().get(1)));
             assertThat(cluster.store("m2").admin().status().members())
-                    .extracting(member -> member.member().isLaterLife())
+                    .extracting(member -> member.member().isLaterIncarnation())
                     .containsOnly(false);
             try (MemberStore fourth = come(cluster, "m4")) {
                 assertVotersAndReplicas(fourth, 3, 1);

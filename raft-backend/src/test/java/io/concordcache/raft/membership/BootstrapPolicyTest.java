@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class BootstrapPolicyTest {
-    private static final Member A1 = A.nextLife(1);
-    private static final Member B1 = B.nextLife(2);
-    private static final Member C1 = C.nextLife(3);
+    private static final Member A1 = A.nextIncarnation(1);
+    private static final Member B1 = B.nextIncarnation(2);
+    private static final Member C1 = C.nextIncarnation(3);
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private static BootstrapPolicy policy(Member self, LostMajorityPolicy lostMajority) {
@@ -49,7 +49,7 @@ class BootstrapPolicyTest {
                         .follow(peers(answer(B1), answer(A1).in(-1, initial).knowing(B1))))
                 .isEqualTo(new Decision.Bootstrap(B1, new Membership(initial, List.of()), ID, Map.of()));
 
-        Member another = B.nextLife(9);
+        Member another = B.nextIncarnation(9);
         assertThat(policy(another, LostMajorityPolicy.WAIT)
                         .follow(peers(answer(another), answer(A1).in(-1, initial))))
                 .isNull();

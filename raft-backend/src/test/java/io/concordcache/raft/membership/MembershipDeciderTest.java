@@ -37,9 +37,9 @@ class MembershipDeciderTest {
 
     @Test
     void seedsWithEmptyDisksDoNotBootstrapBesideData() {
-        MembershipDecider policy = policy(context(A.nextLife(1), 3, LostMajorityPolicy.WAIT));
-        ProbeResults peers =
-                peers(answer(A.nextLife(1)), answer(B), answer(C), answer(D).in(5, List.of(A, B, D), C));
+        MembershipDecider policy = policy(context(A.nextIncarnation(1), 3, LostMajorityPolicy.WAIT));
+        ProbeResults peers = peers(
+                answer(A.nextIncarnation(1)), answer(B), answer(C), answer(D).in(5, List.of(A, B, D), C));
 
         var unused = policy.decide(peers, false, 0);
         assertThat(((Decision.Wait) policy.decide(peers, false, 60 * SECOND)).problem())
@@ -63,7 +63,7 @@ class MembershipDeciderTest {
 
     @Test
     void retiredDataReplacesAPartialCopyWhenTheQuorumIsLost() {
-        Member next = C.nextLife(1);
+        Member next = C.nextIncarnation(1);
         MembershipDecider policy = rejoining(next, new LogPosition(1, 50));
         ProbeResults alone = peers(answer(next).in(0, THREE).log(1, 20));
 
@@ -75,7 +75,7 @@ class MembershipDeciderTest {
 
     @Test
     void aCopyThatHasPassedTheRetiredDataStays() {
-        Member next = C.nextLife(1);
+        Member next = C.nextIncarnation(1);
         MembershipDecider policy = rejoining(next, new LogPosition(1, 50));
         ProbeResults alone = peers(answer(next).in(0, THREE).log(1, 60));
 

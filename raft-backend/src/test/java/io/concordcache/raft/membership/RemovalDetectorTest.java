@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RemovalDetectorTest {
-    private static final Member SUCCESSOR = new Member("a", "d", 1).nextLife(7);
+    private static final Member SUCCESSOR = new Member("a", "d", 1).nextIncarnation(7);
     private static final List<Member> REPLACED = List.of(SUCCESSOR, B, C);
     private static final List<Member> TWO = List.of(B, C);
 

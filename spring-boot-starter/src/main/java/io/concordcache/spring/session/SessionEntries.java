@@ -123,7 +123,7 @@ final class SessionEntries implements AutoCloseable {
                 opened = null;
                 now.close();
                 if (caches.stream().noneMatch(info -> info.id() <= now.cacheId)) {
-                    store().beganAnew();
+                    store().onLogReset();
                 }
                 LOG.warn(
                         "The session cache '{}' was destroyed or lost. Its sessions have ended, unless a backup is restored",

@@ -109,7 +109,7 @@ final class KeyStreamCanonicalizer {
             if (root.type == StreamCollections.DATE) {
                 return date((Block) root.parts.get(0));
             }
-            return stream.changed ? new StreamOutput(false, false).write(root) : read;
+            return stream.changed ? new KeyStreamWriter(false, false).write(root) : read;
         }
 
         /** Encodes a top-level date, which has a compact encoding. */
@@ -125,7 +125,7 @@ final class KeyStreamCanonicalizer {
          */
         byte @Nullable [] unshared() {
             try {
-                return stream.repetitions > 0 ? new StreamOutput(true, false).write(root) : null;
+                return stream.repetitions > 0 ? new KeyStreamWriter(true, false).write(root) : null;
             } catch (UnknownFormException e) {
                 return null; // too long for a key
             }
@@ -138,7 +138,7 @@ final class KeyStreamCanonicalizer {
 
         /** Returns the encoding as if all lists came from {@code List.of}, or null if the key has no lists. */
         byte @Nullable [] withImmutableLists() {
-            return stream.lists ? new StreamOutput(false, true).write(root) : null;
+            return stream.lists ? new KeyStreamWriter(false, true).write(root) : null;
         }
     }
 
@@ -208,7 +208,7 @@ final class KeyStreamCanonicalizer {
         }
         if (known instanceof Node node) {
             changed |= node.name;
-            repetitions += StreamOutput.isShared(node) ? 0 : 1;
+            repetitions += KeyStreamWriter.isShared(node) ? 0 : 1;
         }
         return known;
     }

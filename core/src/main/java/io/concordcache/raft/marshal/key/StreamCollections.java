@@ -152,7 +152,7 @@ final class StreamCollections {
         }
         byte[] bytes = node.alone;
         if (bytes == null) {
-            bytes = new StreamOutput(false, false).write(node);
+            bytes = new KeyStreamWriter(false, false).write(node);
             node.alone = bytes;
         }
         return bytes;

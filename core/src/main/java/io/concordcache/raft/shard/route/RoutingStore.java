@@ -476,8 +476,15 @@ public final class RoutingStore implements CacheStore, ShardHealth.Source {
     }
 
     @Override
+    public void onLogReset() {
+        home.onLogReset();
+    }
+
+    @Override
+    @Deprecated(since = "0.4.0")
+    @SuppressWarnings("InlineMeSuggester")
     public void beganAnew() {
-        home.beganAnew();
+        onLogReset();
     }
 
     @Override

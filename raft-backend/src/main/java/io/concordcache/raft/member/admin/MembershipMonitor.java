@@ -234,7 +234,7 @@ public final class MembershipMonitor implements AutoCloseable {
             }
             boolean isJoining = member != null
                     && member.members().isEmpty()
-                    && context.cluster().self().isLaterLife();
+                    && context.cluster().self().isLaterIncarnation();
             long interval = isJoining || (member != null && !member.hasGroup())
                     ? JOIN_INTERVAL_NANOS
                     : MembershipDecider.INTERVAL.toNanos();

@@ -55,7 +55,8 @@ public final class IncarnationFiles {
                     member,
                     Files.exists(group)
                             || (stored.clusterId().isKnown() && !isInitialMember), // or was about to open one
-                    StartupChecks.hasEntries(group) || (!member.isLaterLife() && StartupChecks.hasConfiguration(group)),
+                    StartupChecks.hasEntries(group)
+                            || (!member.isLaterIncarnation() && StartupChecks.hasConfiguration(group)),
                     isInitialMember);
             if (IncarnationChooser.resumes(cluster, facts)) {
                 return member;

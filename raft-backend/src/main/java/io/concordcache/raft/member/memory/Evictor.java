@@ -164,19 +164,19 @@ public final class Evictor {
         if (keys.isEmpty()) {
             return false;
         }
-        lastReport = channels.call(leader, new Request.Used(keys), REPORT_TIMEOUT);
+        lastReport = channels.call(leader, new Request.AccessSample(keys), REPORT_TIMEOUT);
         return true;
     }
 
     /** Records the reads that another member reports; ignored unless this member is the leader. */
-    public void recordRemoteReads(Request.Used used) {
+    public void recordRemoteReads(Request.AccessSample sample) {
         if (lead.isLocal()) {
-            used.keys().forEach(evictions::applyReads);
+            sample.keys().forEach(evictions::applyReads);
         }
     }
 
     /** Records the near-cache hits of one of this member's clients; a follower reports them with its own reads. */
-    public void recordClientHits(Request.Used hits) {
+    public void recordClientHits(Request.AccessSample hits) {
         if (lead.isLocal()) {
             recordRemoteReads(hits);
         } else {

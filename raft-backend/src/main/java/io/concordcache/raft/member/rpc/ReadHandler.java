@@ -53,7 +53,7 @@ public final class ReadHandler implements MemberService.RequestHandler {
     public @Nullable Response handle(Request request, Caller caller) {
         if (request instanceof Request.Read read) {
             return read(read);
-        } else if (request instanceof Request.ReadToKeep kept) {
+        } else if (request instanceof Request.ReadUnderLease kept) {
             return read(kept);
         } else if (request instanceof Request.ConditionalRead read) {
             return respond(read, reads.getAll(read.cacheId(), read.keys(), ReadLevel.LINEARIZABLE, read.wanted()));
@@ -62,8 +62,8 @@ public final class ReadHandler implements MemberService.RequestHandler {
             return clients.grant(lease, caller);
         } else if (request instanceof Request.Lease lease) {
             return clients.grant(lease.client(), lease.lease(), caller);
-        } else if (request instanceof Request.Dropped dropped) {
-            clients.invalidated(dropped.lease(), dropped.number(), dropped.served(), caller);
+        } else if (request instanceof Request.InvalidationAck ack) {
+            clients.invalidated(ack.lease(), ack.number(), ack.served(), caller);
             return new Response.Done();
         } else if (request instanceof Request.Fence) {
             long acknowledged = reads.acknowledgedIndex();
@@ -76,8 +76,8 @@ public final class ReadHandler implements MemberService.RequestHandler {
                     asked.wantsDetails() ? state : state.withDetails(ShardState.Details.NONE), replica.newestIndex());
         } else if (request instanceof Request.Export export) {
             return new Response.Exported(reads.exportSlots(export.partitionId(), export.move(), export.after()));
-        } else if (request instanceof Request.Used used) {
-            evictor.recordRemoteReads(used);
+        } else if (request instanceof Request.AccessSample sample) {
+            evictor.recordRemoteReads(sample);
             return new Response.Done();
         }
         return null;
@@ -85,7 +85,7 @@ public final class ReadHandler implements MemberService.RequestHandler {
 
     @Override
     public @Nullable Response tryHandleInline(Request request) {
-        if (request instanceof Request.Used hits) {
+        if (request instanceof Request.AccessSample hits) {
             evictor.recordClientHits(hits);
             return new Response.Done();
         }
@@ -95,7 +95,7 @@ public final class ReadHandler implements MemberService.RequestHandler {
                     : reads.tryGetAll(read.cacheId(), read.keys(), read.wanted());
             return found == null ? null : respond(read, found);
         }
-        Request.Read read = request instanceof Request.ReadToKeep kept
+        Request.Read read = request instanceof Request.ReadUnderLease kept
                 ? kept.read()
                 : request instanceof Request.Read plain ? plain : null;
         if (read == null
@@ -110,15 +110,15 @@ public final class ReadHandler implements MemberService.RequestHandler {
             return null;
         }
         Response.Entries entries = entriesResponse(read, all.entries(), all.index());
-        return request instanceof Request.ReadToKeep kept ? registerNearCacheEntries(kept, entries) : entries;
+        return request instanceof Request.ReadUnderLease kept ? registerNearCacheEntries(kept, entries) : entries;
     }
 
     /** Registers the client's near-cache entries after the read, which saw everything applied before it. */
-    private Response.LeasedEntries read(Request.ReadToKeep request) {
+    private Response.LeasedEntries read(Request.ReadUnderLease request) {
         return registerNearCacheEntries(request, read(request.read()));
     }
 
-    private Response.LeasedEntries registerNearCacheEntries(Request.ReadToKeep request, Response.Entries found) {
+    private Response.LeasedEntries registerNearCacheEntries(Request.ReadUnderLease request, Response.Entries found) {
         Request.Read read = request.read();
         List<Boolean> kept = new ArrayList<>(found.entries().size());
         for (int i = 0; i < found.entries().size(); i++) {

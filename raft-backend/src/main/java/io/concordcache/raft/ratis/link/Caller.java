@@ -32,7 +32,7 @@ public final class Caller {
     /** Pushes unsolicited messages to a caller. */
     public interface PushChannel {
         /** Sends a message; may block until the caller reads. Does nothing if the caller has disconnected. */
-        void push(Response news);
+        void push(Response message);
     }
 
     public Caller(Object address, PeerCertificate peer, @Nullable Token token) {
@@ -52,10 +52,10 @@ public final class Caller {
      * Pushes an unsolicited message; may block until the caller reads. Use it only for a caller that has opted in to
      * such messages.
      */
-    public void push(Response news) {
+    public void push(Response message) {
         PushChannel to = telling;
         if (to != null) {
-            to.push(news);
+            to.push(message);
         }
     }
 

@@ -116,7 +116,7 @@ public final class RpcService {
                     || request instanceof Request.AppendAndRead
                     || request instanceof Request.Position
                     || request instanceof Request.Progress
-                    || request instanceof Request.Dropped;
+                    || request instanceof Request.InvalidationAck;
         }
 
         /**
@@ -125,7 +125,7 @@ public final class RpcService {
          */
         public @Nullable ByteBuffer answerAtOnce() {
             boolean isRead = request instanceof Request.Read
-                    || request instanceof Request.ReadToKeep
+                    || request instanceof Request.ReadUnderLease
                     || request instanceof Request.ConditionalRead
                     || request instanceof Request.CachesProbe;
             Response response =

@@ -59,11 +59,11 @@ public final class CommitNotifier {
         scheduled.set(false);
         List<LogAppender> behind =
                 followers.get().alive().filter(this::isBehind).toList();
-        boolean told = false;
+        boolean notified = false;
         for (LogAppender appender : behind) {
-            told |= triggerHeartbeatIfIdle(appender);
+            notified |= triggerHeartbeatIfIdle(appender);
         }
-        pauseMicros = told ? PAUSE_MICROS : Math.min(2 * pauseMicros, MAX_PAUSE_MICROS);
+        pauseMicros = notified ? PAUSE_MICROS : Math.min(2 * pauseMicros, MAX_PAUSE_MICROS);
         if (!behind.isEmpty()) {
             schedule();
         }

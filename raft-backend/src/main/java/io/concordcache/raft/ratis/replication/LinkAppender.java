@@ -85,7 +85,7 @@ public final class LinkAppender extends LogAppenderBase {
 
     private final ScheduledExecutorService timer;
     private final FollowerConnector connector;
-    private final Supplier<ReplicationPriority> urgency;
+    private final Supplier<ReplicationPriority> priority;
     private final Supplier<ClusterId> clusterId;
     private final AtomicBoolean batchScheduled = new AtomicBoolean();
     private final long maxBytes;
@@ -113,7 +113,7 @@ public final class LinkAppender extends LogAppenderBase {
      * Creates an appender, which Ratis starts.
      *
      * @param timer monitors the links
-     * @param urgency how soon the follower needs the newest entries
+     * @param priority how soon the follower needs the newest entries
      */
     public LinkAppender(
             RaftServer.Division division,
@@ -121,10 +121,10 @@ public final class LinkAppender extends LogAppenderBase {
             FollowerInfo follower,
             ScheduledExecutorService timer,
             FollowerConnector connector,
-            Supplier<ReplicationPriority> urgency,
+            Supplier<ReplicationPriority> priority,
             Supplier<ClusterId> clusterId) {
         super(division, state, follower);
-        this.urgency = urgency;
+        this.priority = priority;
         this.clusterId = clusterId;
         this.timer = timer;
         this.connector = connector;
@@ -191,7 +191,7 @@ public final class LinkAppender extends LogAppenderBase {
 
     /** Defers the new entries for batching if the follower's priority allows it. Returns whether it did. */
     private boolean deferForBatching() {
-        ReplicationPriority now = urgency.get();
+        ReplicationPriority now = priority.get();
         if (now == ReplicationPriority.AT_ONCE
                 || getRaftLog().getNextIndex() - getFollower().getNextIndex() > MAX_BATCHED_ENTRIES) {
             return false;

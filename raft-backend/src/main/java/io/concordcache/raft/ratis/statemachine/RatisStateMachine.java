@@ -609,8 +609,8 @@ public final class RatisStateMachine extends BaseStateMachine {
         Object context = transaction.getStateMachineContext();
         if (context instanceof DecodedEntryCache.Written written) {
             var unused = forecast.next(written.entry(), state().lastStamp());
-        } else if (context instanceof PredictedEntry foretold) {
-            transaction.setStateMachineContext(foretold.at(forecast.next(foretold.entry(), state().lastStamp())));
+        } else if (context instanceof PredictedEntry predicted) {
+            transaction.setStateMachineContext(predicted.at(forecast.next(predicted.entry(), state().lastStamp())));
         }
         return transaction;
     }

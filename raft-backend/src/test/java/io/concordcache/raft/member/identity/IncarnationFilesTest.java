@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class IncarnationFilesTest {
     private static final Member SELF = Member.parse("a=[::1]:1");
-    private static final Member NEXT = SELF.nextLife(1);
+    private static final Member NEXT = SELF.nextIncarnation(1);
     private static final ClusterSettings CLUSTER = new ClusterSettings(SELF, List.of(SELF), false);
 
     @TempDir

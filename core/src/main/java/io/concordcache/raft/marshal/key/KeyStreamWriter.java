@@ -16,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the nodes parsed by {@link KeyStreamCanonicalizer} as Java serialization would write an equivalent object graph. */
-final class StreamOutput {
+final class KeyStreamWriter {
     /** The maximum number of objects in an unshared encoding, counting each occurrence. */
     private static final int MAX_UNSHARED = 10_000;
 
@@ -35,7 +35,7 @@ final class StreamOutput {
      * @param apart whether to write equal parts as separate instances, except JVM-wide constants
      * @param immutableLists whether to write lists as if they came from {@code List.of}
      */
-    StreamOutput(boolean apart, boolean immutableLists) {
+    KeyStreamWriter(boolean apart, boolean immutableLists) {
         this.apart = apart;
         this.immutableLists = immutableLists;
     }
