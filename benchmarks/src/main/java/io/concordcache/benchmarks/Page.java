@@ -3,6 +3,7 @@ package io.concordcache.benchmarks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -13,11 +14,14 @@ import java.util.stream.Stream;
 
 /**
  * Generates the tables of {@code docs/performance.md} and the README from the files in {@code benchmarks/figures}. Each table is
- * enclosed by two comments, the first of which names its file; the surrounding text is handwritten.
+ * enclosed by two comments, the first of which names its file; the surrounding text is handwritten. Machines and
+ * configurations are listed once, as numbered setups to which the tables refer.
  */
 final class Page {
     private static final Pattern TABLE =
             Pattern.compile("(<!-- figures: ([\\w-]+) -->\n).*?(<!-- end of figures -->\n)", Pattern.DOTALL);
+    private static final Pattern SETUPS =
+            Pattern.compile("(<!-- setups -->\n).*?(<!-- end of setups -->\n)", Pattern.DOTALL);
     private static final String ENDING = ".tsv";
 
     private Page() {}
@@ -44,14 +48,19 @@ final class Page {
         return sheets;
     }
 
-    /** Returns the page with its tables replaced. Every sheet must have a marker in the page. */
+    /** Returns the page with its tables and setups replaced. Every sheet must have a marker in the page. */
     static String written(String page, Map<String, FigureTable> sheets) {
         for (String name : sheets.keySet()) {
             if (!page.contains("<!-- figures: " + name + " -->\n")) {
                 throw new IllegalArgumentException("the page has no marker for the figures '" + name + "'");
             }
         }
-        return replaced(page, sheets, Page::content);
+        List<String> setups = sheets.values().stream()
+                .flatMap(Page::setupsOf)
+                .distinct()
+                .sorted(String.CASE_INSENSITIVE_ORDER)
+                .toList();
+        return withSetups(replaced(page, sheets, sheet -> content(sheet, setups)), setups);
     }
 
     /** Like {@link #written}, for a page that shows only some tables, and not how they were measured. */
@@ -70,11 +79,28 @@ final class Page {
         });
     }
 
-    private static String content(FigureTable sheet) {
-        String configurations = sheet.configurations().stream()
-                .map(configuration -> "> - " + configuration + "\n")
+    private static Stream<String> setupsOf(FigureTable sheet) {
+        return Stream.concat(Stream.of(sheet.machine()), sheet.configurations().stream());
+    }
+
+    private static String content(FigureTable sheet, List<String> setups) {
+        String numbers = setupsOf(sheet)
+                .map(setup -> setups.indexOf(setup) + 1)
+                .sorted()
+                .map(String::valueOf)
+                .collect(Collectors.joining(", "));
+        return sheet.toMarkdown() + "\n> `" + sheet.command() + "`, " + sheet.date() + ", [setup](#setups) " + numbers
+                + "\n";
+    }
+
+    private static String withSetups(String page, List<String> setups) {
+        Matcher marker = SETUPS.matcher(page);
+        if (!marker.find()) {
+            throw new IllegalArgumentException("the page has no marker for the setups");
+        }
+        String list = setups.stream()
+                .map(setup -> (setups.indexOf(setup) + 1) + ". " + setup + "\n")
                 .collect(Collectors.joining());
-        return sheet.toMarkdown() + "\n> `" + sheet.command() + "`, " + sheet.date() + ", on " + sheet.machine() + "\n"
-                + configurations;
+        return page.substring(0, marker.end(1)) + list + page.substring(marker.start(2));
     }
 }

@@ -41,6 +41,10 @@ class PageTest {
         return "Before.\n\n<!-- figures: %s -->\n%s<!-- end of figures -->\n\nAfter.\n".formatted(name, text);
     }
 
+    private static String setups(String text) {
+        return "<!-- setups -->\n" + text + "<!-- end of setups -->\n";
+    }
+
     @Test
     void thePageMatchesTheStoredFigures() throws IOException {
         String page = Files.readString(ROOT.resolve("docs/performance.md"));
@@ -65,15 +69,25 @@ class PageTest {
 
     @Test
     void replacesOnlyTheOldTable() {
-        assertThat(Page.written(between("puts", "old\n"), Map.of("puts", PUTS))).isEqualTo(between("puts", """
+        assertThat(Page.written(between("puts", "old\n") + setups("old\n"), Map.of("puts", PUTS)))
+                .isEqualTo(between("puts", """
                         |  | puts | median |
                         |---|---|---|
                         | 1 member | 12,100/s † | 73.5 µs |
                         | 3 members |  | 390 µs to 423 µs |
 
-                        > `benchmarks/run --stalls`, 2026-12-18, on 2 cores
-                        > - Hazelcast 5.7.0: 2 backups
-                        """));
+                        > `benchmarks/run --stalls`, 2026-12-18, [setup](#setups) 1, 2
+                """) + setups("1. 2 cores\n2. Hazelcast 5.7.0: 2 backups\n"));
+    }
+
+    @Test
+    void aSharedSetupIsListedOnce() {
+        FigureTable more = new FigureTable("2026-12-19", "4 cores", "more", PUTS.configurations(), PUTS.figures());
+
+        assertThat(Page.written(
+                        between("puts", "") + between("more", "") + setups(""), Map.of("puts", PUTS, "more", more)))
+                .contains("2026-12-18, [setup](#setups) 1, 3\n", "2026-12-19, [setup](#setups) 2, 3\n")
+                .endsWith(setups("1. 2 cores\n2. 4 cores\n3. Hazelcast 5.7.0: 2 backups\n"));
     }
 
     @Test
@@ -99,6 +113,8 @@ class PageTest {
         assertThatThrownBy(() -> Page.written("", Map.of("puts", PUTS)))
                 .hasMessage("the page has no marker for the figures 'puts'");
         assertThatThrownBy(() -> Page.written(between("puts", ""), Map.of())).hasMessage("there are no figures 'puts'");
+        assertThatThrownBy(() -> Page.written(between("puts", ""), Map.of("puts", PUTS)))
+                .hasMessage("the page has no marker for the setups");
     }
 
     @Test
