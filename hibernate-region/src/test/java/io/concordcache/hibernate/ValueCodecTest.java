@@ -92,7 +92,7 @@ class ValueCodecTest {
 
     /** Each array holds one nested array but declares many more elements. */
     @Test
-    @DisplayName("Row 21: nested arrays in a Hibernate value")
+    @DisplayName("nested arrays in a Hibernate value")
     void nestedArraysAllocateBoundedMemory() throws Exception {
         try (SessionFactory factory = open()) {
             ValueCodec values = filled(factory);

@@ -150,7 +150,7 @@ class BadInputTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("Row 11: a null key, value or bulk element")
+    @DisplayName("a null key, value or bulk element")
     void nulls(At at) {
         Cache<Object, Object> cache = cache(at);
         Map<Object, Object> withNull = new HashMap<>();
@@ -181,7 +181,7 @@ class BadInputTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("Rows 12 and 13: an oversized key and value")
+    @DisplayName("an oversized key and value")
     void tooLarge(At at) {
         Cache<Object, Object> cache = cache(at);
         String key = "k".repeat(64 << 10);
@@ -199,7 +199,7 @@ class BadInputTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("Row 14: a putAll larger than a log entry is chunked and stays atomic")
+    @DisplayName("a putAll larger than a log entry is chunked and stays atomic")
     void manyAtOnce(At at) {
         Map<Object, Object> many = new HashMap<>();
         for (int i = 0; i < 7_000; i++) {
@@ -212,7 +212,7 @@ class BadInputTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("Row 15: negative and overflowing TTLs")
+    @DisplayName("negative and overflowing TTLs")
     void times(At at) {
         ConcordCache<Object, Object> cache = (ConcordCache<Object, Object>) cache(at);
         Duration negative = Duration.ofMillis(-1);
@@ -235,7 +235,7 @@ class BadInputTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("Row 16: cache names that contain control characters, are too long or look like paths")
+    @DisplayName("cache names that contain control characters, are too long or look like paths")
     void names(At at) throws IOException {
         CacheManager manager = at == At.MEMBER ? member : client;
         for (String bad : List.of("", "a\u0000b", "a\r\nb", "a\u2028b", "\ud800", "n".repeat(256))) {
@@ -268,7 +268,7 @@ class BadInputTest {
     @ParameterizedTest
     @EnumSource
     @SuppressWarnings("unchecked")
-    @DisplayName("Row 17: keys and values that do not match the declared types")
+    @DisplayName("keys and values that do not match the declared types")
     void wrongTypes(At at) {
         CacheManager manager = at == At.MEMBER ? member : client;
         Cache<String, Integer> typed = manager.createCache(
@@ -333,7 +333,7 @@ class BadInputTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("Row 18: a gadget as a value, written by the application or bypassing the filter")
+    @DisplayName("a gadget as a value, written by the application or bypassing the filter")
     void gadgetAsValue(At at) {
         Cache<Object, Object> cache = cache(at);
         refused(CacheRejectedException.class, () -> cache.put("k", new Gadget()), "Gadget", "serialization.allow");
@@ -351,7 +351,7 @@ class BadInputTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("Row 19: a gadget as a key, written by the application or bypassing the filter")
+    @DisplayName("a gadget as a key, written by the application or bypassing the filter")
     void gadgetAsKey(At at) {
         Cache<Object, Object> cache = cache(at);
         refused(CacheRejectedException.class, () -> cache.put(new Gadget(), 1), "Gadget", "serialization.allow");
@@ -366,7 +366,7 @@ class BadInputTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("Row 20: a gadget within collections and arrays")
+    @DisplayName("a gadget within collections and arrays")
     void nestedGadgets(At at) {
         Gadget gadget = new Gadget();
         for (Object hiding : List.of(
@@ -386,7 +386,7 @@ class BadInputTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("Row 21: nested sets whose hash codes take exponential time")
+    @DisplayName("nested sets whose hash codes take exponential time")
     void graphBomb(At at) {
         Cache<Object, Object> cache = cache(at);
         Set<Object> bomb = bomb();
@@ -424,7 +424,7 @@ class BadInputTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("Row 22: a small compressed value that declares a huge length")
+    @DisplayName("a small compressed value that declares a huge length")
     void compressionBomb(At at) {
         for (byte tag : new byte[] {64, 65}) { // the LZ4 and Zstandard tags
             for (byte[] length : new byte[][] {
@@ -467,7 +467,7 @@ class BadInputTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("Rows 18 to 20: listeners receive the other events, and the log is not flooded")
+    @DisplayName("listeners receive the other events, and the log is not flooded")
     void listenersSurviveUnreadableEntries(At at) {
         CreatedListener heard = new CreatedListener();
         cache(at)

@@ -344,7 +344,7 @@ class CacheBehaviourTest extends JCacheFixture {
     }
 
     @Test
-    @DisplayName("Row 43: a typo in a cache manager's URI")
+    @DisplayName("a typo in a cache manager's URI")
     void aWrongSettingIsACacheException() {
         assertThatThrownBy(() -> manager("concord:local?durabilty=disk"))
                 .isInstanceOf(CacheException.class)
@@ -445,7 +445,7 @@ class CacheBehaviourTest extends JCacheFixture {
     }
 
     @Test
-    @DisplayName("Row 14: a bulk write of 100,000 entries is atomic")
+    @DisplayName("a bulk write of 100,000 entries is atomic")
     void aHundredThousandEntriesAtOnceAreOneChange() {
         Cache<String, Integer> cache = create(types().unbounded());
         Map<String, Integer> many = new HashMap<>();

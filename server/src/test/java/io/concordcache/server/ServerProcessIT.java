@@ -147,7 +147,7 @@ class ServerProcessIT {
     }
 
     @Test
-    @DisplayName("Rows 32 and 45: invalid starts through the script")
+    @DisplayName("invalid starts through the script")
     @Tag("slow")
     void startFailuresPrintOneLine() throws Exception {
         CommandResult even = run("server --members a:1,b:2 --member a:1");

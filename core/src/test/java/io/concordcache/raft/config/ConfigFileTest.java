@@ -97,7 +97,7 @@ class ConfigFileTest {
 
     @ParameterizedTest
     @MethodSource
-    @DisplayName("Rows 42 and 43: tags, anchors, typos and other invalid configuration")
+    @DisplayName("tags, anchors, typos and other invalid configuration")
     void reportsErrorsWithTheirPosition(String yaml, String message) {
         assertThatThrownBy(() -> parse(yaml))
                 .isInstanceOf(ConfigurationException.class)
@@ -112,7 +112,7 @@ class ConfigFileTest {
     }
 
     @Test
-    @DisplayName("Row 42: an oversized configuration file")
+    @DisplayName("an oversized configuration file")
     void rejectsAnOversizedFile() {
         assertThatThrownBy(() -> ConfigFile.parse("concord.yaml", new byte[(1 << 20) + 1]))
                 .isInstanceOf(ConfigurationException.class)
@@ -120,7 +120,7 @@ class ConfigFileTest {
     }
 
     @Test
-    @DisplayName("Row 42: excessive nesting")
+    @DisplayName("excessive nesting")
     void survivesDeepNesting() {
         assertThatThrownBy(() -> parse("x: " + "[".repeat(500_000))).isInstanceOf(ConfigurationException.class);
         assertThatThrownBy(() -> parse("{a: ".repeat(100_000))).isInstanceOf(ConfigurationException.class);

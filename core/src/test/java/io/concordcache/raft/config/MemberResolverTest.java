@@ -196,7 +196,7 @@ class MemberResolverTest {
     }
 
     @Test
-    @DisplayName("Row 48: a DNS name that resolves to no, too few or too many addresses")
+    @DisplayName("a DNS name that resolves to no, too few or too many addresses")
     void anotherNumberOfMembersIsRefused() {
         for (Zone zone : List.of(
                 pods("10.0.0.1", "10.0.0.2"), new Zone(), pods("10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4"))) {

@@ -72,7 +72,7 @@ class NodeSettingsTest extends LoaderFixture {
                 "concord:// | ",
                 "concord://a | which is not a valid member",
             })
-    @DisplayName("Row 45: member lists with an even size, a duplicate or without this member")
+    @DisplayName("member lists with an even size, a duplicate or without this member")
     void rejectsContradictoryClusterSettings(String uri, String message) {
         assertThatThrownBy(() -> load(uri))
                 .isInstanceOfAny(ConfigurationException.class, IllegalArgumentException.class)

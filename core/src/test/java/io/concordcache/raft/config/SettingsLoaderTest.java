@@ -480,7 +480,7 @@ class SettingsLoaderTest extends LoaderFixture {
     }
 
     @Test
-    @DisplayName("Row 43: a typo in a key, from each source")
+    @DisplayName("a typo in a key, from each source")
     void namesTheNearestKeyInTheSpellingOfTheSource() throws IOException {
         assertUnknown(file("# one\n\noperation-timout: 5s"), "concord.yaml:3); did you mean 'operation-timeout'?");
         assertUnknown("concord:local?durabilty=disk", "unknown setting 'durabilty' (URI); did you mean 'durability'?");

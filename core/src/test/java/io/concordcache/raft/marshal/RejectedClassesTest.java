@@ -87,7 +87,7 @@ class RejectedClassesTest {
 
     @ParameterizedTest
     @MethodSource("hidingPlaces")
-    @DisplayName("Rows 18 to 20: a gadget at each position in an object graph")
+    @DisplayName("a gadget at each position in an object graph")
     void gadgetIsNeitherWrittenNorRead(Object value) {
         for (Runnable attempt :
                 List.<Runnable>of(() -> marshaller.marshal(value), () -> marshaller.unmarshal(crafted(value)))) {
@@ -234,7 +234,7 @@ class RejectedClassesTest {
     }
 
     @Test
-    @DisplayName("Row 21: excessively nested objects")
+    @DisplayName("excessively nested objects")
     void readerRejectsTooDeepGraphs() {
         for (Object deep : List.of(nodes(101), lists(101), nodes(500))) {
             assertThatThrownBy(() -> marshaller.unmarshal(crafted(deep)))
@@ -244,7 +244,7 @@ class RejectedClassesTest {
     }
 
     @Test
-    @DisplayName("Row 21: nested sets")
+    @DisplayName("nested sets")
     void nestedSetsAreRejectedQuickly() {
         for (int depth : new int[] {30, 48, 100}) {
             Set<Object> bomb = bomb(depth);
@@ -276,7 +276,7 @@ class RejectedClassesTest {
     }
 
     @Test
-    @DisplayName("Row 21: sets nested through optionals")
+    @DisplayName("sets nested through optionals")
     void nestedSetsInOptionalsAreRejected() {
         Set<Object> bomb = new HashSet<>();
         Set<Object> one = bomb;
@@ -298,7 +298,7 @@ class RejectedClassesTest {
 
     /** Each view takes a few bytes, but measuring it walks all its elements. */
     @Test
-    @DisplayName("Row 21: many views of one large collection")
+    @DisplayName("many views of one large collection")
     void manyViewsOfOneCollectionAreRejectedQuickly() {
         List<Object> large = new ArrayList<>(Collections.nCopies(300_000, null));
         Object[] views = new Object[50_000];
@@ -313,7 +313,7 @@ class RejectedClassesTest {
 
     /** A set whose elements are back references to one large list, which is hashed each time. */
     @Test
-    @DisplayName("Row 21: one large list as the element of a set, many times")
+    @DisplayName("one large list as the element of a set, many times")
     void aRepeatedLargeKeyIsRejectedQuickly() {
         List<Object> large = new ArrayList<>(Collections.nCopies(300_000, null));
         byte[] once = crafted(new Object[] {large, new HashSet<>(List.of(large))});
@@ -344,7 +344,7 @@ class RejectedClassesTest {
 
     /** Each array claims the rest of the stream. */
     @Test
-    @DisplayName("Row 21: arrays that each claim the rest of the stream")
+    @DisplayName("arrays that each claim the rest of the stream")
     void nestedArraysCannotClaimTheSameBytes() {
         Object inner = new Object[0];
         for (int i = 0; i < 60; i++) {

@@ -103,7 +103,7 @@ class BadCertificatesIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("33: an expired certificate")
+    @DisplayName("an expired certificate")
     void expiredCertificate() throws Exception {
         TestCa.Issued expired = AUTHORITY.expired("boss", Duration.ofHours(1));
         assertHandshakeFails(expired, "TLSv1.3");
@@ -114,13 +114,13 @@ class BadCertificatesIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("34: a certificate from another CA")
+    @DisplayName("a certificate from another CA")
     void wrongCa() throws Exception {
         assertHandshakeFails(new TestCa("other").issue("boss"), "TLSv1.3");
     }
 
     @Test
-    @DisplayName("35: a certificate for another host")
+    @DisplayName("a certificate for another host")
     void wrongHost() {
         assertThatThrownBy(() -> {
                     try (Tls tls = Tls.open(issuedTo("boss"))) {
@@ -163,7 +163,7 @@ class BadCertificatesIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("36: a CA that is replaced while the member runs")
+    @DisplayName("a CA that is replaced while the member runs")
     void replacedCa() throws Exception {
         Member member = LocalCluster.freeMember("x", "127.0.0.1");
         TestCa next = new TestCa("next");
@@ -180,7 +180,7 @@ class BadCertificatesIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("37: an invalid replacement certificate file")
+    @DisplayName("an invalid replacement certificate file")
     void brokenCertificateFile() throws Exception {
         Member member = LocalCluster.freeMember("x", "127.0.0.1");
         TlsSettings client = issuedTo("client");
@@ -196,13 +196,13 @@ class BadCertificatesIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("38: an outdated TLS version")
+    @DisplayName("an outdated TLS version")
     void oldTls() throws Exception {
         assertHandshakeFails(AUTHORITY.issue("boss"), "TLSv1.2");
     }
 
     @Test
-    @DisplayName("39: no certificate")
+    @DisplayName("no certificate")
     void noCertificate() throws Exception {
         assertHandshakeFails(null, "TLSv1.3");
     }

@@ -40,7 +40,7 @@ class BadEntriesIT {
 
     /** It would make each leader step down, as often as it is resent. */
     @Test
-    @DisplayName("Row 14: an entry above the members' size limit, from a client with another limit")
+    @DisplayName("an entry above the members' size limit, from a client with another limit")
     void anEntryBeyondTheLimitIsRefused() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, BadEntriesIT::smallEntries);
                 ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
@@ -108,7 +108,7 @@ class BadEntriesIT {
 
     /** If applied, it would stop every replica, and again after each restart. */
     @Test
-    @DisplayName("Row 5: chunks that form an invalid command or another chunk")
+    @DisplayName("chunks that form an invalid command or another chunk")
     void chunksOfAnInvalidCommandAreRefused() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore follower = cluster.follower();

@@ -28,7 +28,7 @@ class BadFilesIT extends FilesFixture {
     // The log
 
     @Test
-    @DisplayName("Row 29: a cluster member's log that a power loss left shorter than its snapshot")
+    @DisplayName("a cluster member's log that a power loss left shorter than its snapshot")
     void aLogShorterThanTheSnapshotIsDropped() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, settings -> snapshotsEach(settings, 50))) {
             fill(cluster.store("m1"), ENTRIES);
@@ -62,7 +62,7 @@ class BadFilesIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 28: a byte flipped in the middle or the header of a closed log file")
+    @DisplayName("a byte flipped in the middle or the header of a closed log file")
     void aCorruptClosedSegmentIsRefused() throws IOException {
         Path file = closedSegment();
         byte[] good = Files.readAllBytes(file);
@@ -83,7 +83,7 @@ class BadFilesIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 28: a corrupt header of an open log file that resembles a torn write")
+    @DisplayName("a corrupt header of an open log file that resembles a torn write")
     void aCorruptHeaderIsRefused() throws IOException {
         stopped(alone(1_000_000));
         Path file = only(directory(), "log_");
@@ -94,7 +94,7 @@ class BadFilesIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 28: a corrupt entry length near the end of the log that points past the file")
+    @DisplayName("a corrupt entry length near the end of the log that points past the file")
     void aCorruptLengthIsRefused() throws IOException {
         stopped(alone(1_000_000));
         Path file = only(directory(), "log_");
@@ -116,7 +116,7 @@ class BadFilesIT extends FilesFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 5_000})
-    @DisplayName("Row 29: a last entry that is torn, at the end of the file or before zeros, is dropped")
+    @DisplayName("a last entry that is torn, at the end of the file or before zeros, is dropped")
     void aTornEntryIsDropped(int zeros) throws IOException {
         stopped(alone(1_000_000));
         Path file = only(directory(), "log_");
@@ -131,7 +131,7 @@ class BadFilesIT extends FilesFixture {
     // The vote and members files
 
     @Test
-    @DisplayName("Row 30: raft-meta missing or corrupt on a single node")
+    @DisplayName("raft-meta missing or corrupt on a single node")
     void aLostVoteIsRefusedOnASingleNode() throws IOException {
         stopped(alone(50));
         Path meta = only(directory(), "current").resolve("raft-meta");
@@ -150,7 +150,7 @@ class BadFilesIT extends FilesFixture {
 
     /** Ratis would format the directory, and delete the snapshots with it. */
     @Test
-    @DisplayName("Row 30: the log directory missing, but not the snapshots")
+    @DisplayName("the log directory missing, but not the snapshots")
     void aLostLogDirectoryIsRefused() throws IOException {
         stopped(alone(50));
         Path current = only(directory(), "current");
@@ -174,7 +174,7 @@ class BadFilesIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 30: raft-meta or the members file missing on one of three members")
+    @DisplayName("raft-meta or the members file missing on one of three members")
     void aLostVoteIsRefusedInACluster() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, settings -> snapshotsEach(settings, 50))) {
             Path directory = stoppedThird(cluster);
@@ -218,7 +218,7 @@ class BadFilesIT extends FilesFixture {
 
     /** As after a disk failure while Ratis writes the file. */
     @Test
-    @DisplayName("Row 30: a corrupt members file with an intact copy")
+    @DisplayName("a corrupt members file with an intact copy")
     void aCorruptMembersFileIsRestoredFromItsCopy() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, settings -> snapshotsEach(settings, 50))) {
             Path directory = stoppedThird(cluster);

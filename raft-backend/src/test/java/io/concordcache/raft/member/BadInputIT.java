@@ -63,7 +63,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("1: random bytes")
+    @DisplayName("random bytes")
     void randomBytes() throws Exception {
         Random random = new Random(1);
         try (LogLines lines = new LogLines("io.concordcache")) {
@@ -91,7 +91,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("2: plaintext to TLS, and TLS to plaintext")
+    @DisplayName("plaintext to TLS, and TLS to plaintext")
     void plaintextToTls() throws Exception {
         try (RawPeer peer = RawPeer.greeted(securedMember)) {
             RawPeer.Frame answer = peer.read();
@@ -111,7 +111,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("3: a truncated frame")
+    @DisplayName("a truncated frame")
     void truncatedFrame() throws Exception {
         for (boolean ends : new boolean[] {true, false}) {
             try (RawPeer half = RawPeer.greeted(plainMember);
@@ -129,7 +129,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("4: a declared length of 2 GB, and many of 60 MB")
+    @DisplayName("a declared length of 2 GB, and many of 60 MB")
     void hugeLength() throws Exception {
         try (RawPeer peer = RawPeer.greeted(plainMember)) {
             RawPeer.Frame answer =
@@ -155,7 +155,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("5: unknown codes of a frame, a request and a command")
+    @DisplayName("unknown codes of a frame, a request and a command")
     void unknownCodes() throws Exception {
         try (RawPeer peer = RawPeer.greeted(plainMember)) {
             RawPeer.Frame answer = peer.head(9, 31).read();
@@ -179,7 +179,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("6: a newer protocol")
+    @DisplayName("a newer protocol")
     void newerProtocol() throws Exception {
         byte[] request = RawPeer.bytes(RequestCodec.encode("concord", new Request.Fence()));
         request[0] = RequestCodec.VERSION + 1;
@@ -196,7 +196,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("7: another cluster")
+    @DisplayName("another cluster")
     void wrongGroup() throws Exception {
         try (RawPeer peer = RawPeer.greeted(plainMember)) {
             Response.Failed refused = peer.call("other", new Request.Caches()).refusal();
@@ -210,7 +210,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("8: a forged member id")
+    @DisplayName("a forged member id")
     void forgedPeerId() throws Exception {
         for (String id : List.of("m1", "m2")) {
             try (RawPeer peer = RawPeer.greeted(securedMember, issuedTo("m2", "127.0.0.2"))) {
@@ -225,7 +225,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("9: vote, append and lease requests with a client certificate")
+    @DisplayName("vote, append and lease requests with a client certificate")
     void memberRequestsFromAClient() throws Exception {
         TlsSettings app = issuedTo("app");
         assertThat(ForgedRequests.vote(app, "m1", securedMember, 1_000_000).toString())
@@ -245,7 +245,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("10: a member whose id is in use")
+    @DisplayName("a member whose id is in use")
     void idInUse() throws Exception {
         try (RawPeer peer = RawPeer.greeted(securedMember, issuedTo("boss"))) {
             for (Member twin : List.of(
@@ -257,7 +257,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("40: administration without the admin role")
+    @DisplayName("administration without the admin role")
     void administrationWithoutARole() throws Exception {
         try (LogLines audit = new LogLines(AuditLog.NAME);
                 RawPeer app = RawPeer.greeted(securedMember, issuedTo("app"));
@@ -292,7 +292,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("41: many idle connections, and slow ones")
+    @DisplayName("many idle connections, and slow ones")
     void idleAndSlow() throws Exception {
         Member member = LocalCluster.freeMember("x", "127.0.0.1");
         MemberSettings few = MemberSettings.member(

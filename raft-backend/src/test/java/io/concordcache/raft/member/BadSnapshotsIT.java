@@ -93,7 +93,7 @@ class BadSnapshotsIT extends FilesFixture {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OF_A_NEWER_FORMAT")
-    @DisplayName("Rows 23 to 26: a single node does not start from a corrupt or foreign snapshot")
+    @DisplayName("a single node does not start from a corrupt or foreign snapshot")
     void aCorruptSnapshotIsRefusedOnASingleNode(Damage damage) throws IOException {
         stopped(alone(50));
         damage.apply(directory());
@@ -102,7 +102,7 @@ class BadSnapshotsIT extends FilesFixture {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OF_A_NEWER_FORMAT")
-    @DisplayName("Rows 23 to 26: one of three members replaces its corrupt snapshot with a peer's")
+    @DisplayName("one of three members replaces its corrupt snapshot with a peer's")
     void aCorruptSnapshotIsFetchedFromPeers(Damage damage) throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, settings -> snapshotsEach(settings, 50))) {
             fill(cluster.follower(), ENTRIES);
@@ -130,7 +130,7 @@ class BadSnapshotsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 26: a snapshot of a newer release is refused, and not treated as corrupt")
+    @DisplayName("a snapshot of a newer release is refused, and not treated as corrupt")
     void aSnapshotOfANewerReleaseIsRefused() throws IOException {
         stopped(alone(50));
         Damage.OF_A_NEWER_FORMAT.apply(directory());
@@ -138,7 +138,7 @@ class BadSnapshotsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 25: a partial snapshot left by a crash is ignored")
+    @DisplayName("a partial snapshot left by a crash is ignored")
     void anUnfinishedSnapshotIsIgnored() throws IOException {
         stopped(alone(50));
         Path whole = files(directory(), "snapshot.").get(0);
@@ -180,7 +180,7 @@ class BadSnapshotsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 25: a snapshot without Ratis' MD5 file is verified by its own digest")
+    @DisplayName("a snapshot without Ratis' MD5 file is verified by its own digest")
     void aSnapshotThatLostItsMd5IsRead() throws IOException {
         stopped(alone(50));
         for (Path snapshot : files(directory(), "snapshot.")) {
@@ -244,7 +244,7 @@ class BadSnapshotsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 25: a power loss before the checksum file is written, with a log that ends before the snapshot")
+    @DisplayName("a power loss before the checksum file is written, with a log that ends before the snapshot")
     void aSnapshotWithoutChecksumIsPreferredToAnOlderOne() throws IOException {
         stopped(alone(50));
         Path saved = temporary.resolve("saved");
@@ -271,8 +271,7 @@ class BadSnapshotsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName(
-            "Row 25: a crash during a repair leaves the replacement, without checksum file, beside the corrupt snapshot")
+    @DisplayName("a crash during a repair leaves the replacement, without checksum file, beside the corrupt snapshot")
     void anInterruptedRepairIsCompleted() throws IOException {
         stopped(alone(50));
         Path newest = newestSnapshot();
@@ -290,7 +289,7 @@ class BadSnapshotsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 25: an incomplete snapshot is not ignored if the log has been purged beyond the previous one")
+    @DisplayName("an incomplete snapshot is not ignored if the log has been purged beyond the previous one")
     void aGapAfterTheLastUsableSnapshotIsRefused() throws IOException {
         long older = corruptNewestSnapshotAfterPurge();
 
@@ -298,7 +297,7 @@ class BadSnapshotsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 25: nor is the log after such a gap dropped as unsynced, if the synced index is outdated")
+    @DisplayName("nor is the log after such a gap dropped as unsynced, if the synced index is outdated")
     void aGapIsRefusedDespiteAnOutdatedSyncedIndex() throws IOException {
         long older = corruptNewestSnapshotAfterPurge();
         for (Path segment : files(directory(), "log_")) {
@@ -319,7 +318,7 @@ class BadSnapshotsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 25: an incomplete snapshot is not ignored if there is no log")
+    @DisplayName("an incomplete snapshot is not ignored if there is no log")
     void anOlderSnapshotWithoutALogIsRefused() throws IOException {
         long older = corruptNewestSnapshotAfterPurge();
         Path current = only(directory(), "current");

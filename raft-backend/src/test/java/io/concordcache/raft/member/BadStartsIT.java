@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 class BadStartsIT extends FilesFixture {
     @Test
-    @DisplayName("Row 32: a directory on a file system that is full or read-only")
+    @DisplayName("a directory on a file system that is full or read-only")
     @Tag("system")
     void aFullOrReadOnlyDirectoryIsRefused() throws Exception {
         Path disk = Files.createDirectories(temporary.resolve("disk"));
@@ -65,7 +65,7 @@ class BadStartsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 44: a member whose port is in use fails without exiting the JVM")
+    @DisplayName("a member whose port is in use fails without exiting the JVM")
     void aTakenPortIsRefused() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Member member = new Member("m1", "127.0.0.1", taken.getLocalPort());
@@ -83,7 +83,7 @@ class BadStartsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 45: members that were started with different lists")
+    @DisplayName("members that were started with different lists")
     void differentListsAreRefused() throws Exception {
         List<Member> members = LocalCluster.freeMembers("m1", "m2", "m3", "m4");
         List<MemberSettings> starts = Stream.of(1, 2, 3)
@@ -144,7 +144,7 @@ class BadStartsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 45: the directory of another member, a single node or a cluster member")
+    @DisplayName("the directory of another member, a single node or a cluster member")
     void anotherMembersDirectoryIsRefused() throws Exception {
         Member self = LocalCluster.freeMembers("m1").get(0);
         Member other = new Member("m2", self.host(), self.port());
@@ -169,7 +169,7 @@ class BadStartsIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 47: a member of another cluster at an address of the list")
+    @DisplayName("a member of another cluster at an address of the list")
     void aMemberOfAnotherClusterIsRefused() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             Member self = LocalCluster.freeMembers("m4").get(0);

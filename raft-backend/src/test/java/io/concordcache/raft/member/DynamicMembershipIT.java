@@ -164,7 +164,7 @@ class DynamicMembershipIT {
     }
 
     @Test
-    @DisplayName("Row 48: addresses of members that no longer exist")
+    @DisplayName("addresses of members that no longer exist")
     void aNewMemberWithAStaleSeedListIsAdmitted() throws Exception {
         try (LocalCluster cluster = threeInMemory()) {
             fill(cluster.follower(), 50);

@@ -214,7 +214,7 @@ class IncarnationsIT {
     }
 
     @Test
-    @DisplayName("Row 46: two instances with the name of one member")
+    @DisplayName("two instances with the name of one member")
     void twoInstancesOfOneNameAreRefused() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             fill(cluster.follower(), 20);

@@ -59,7 +59,7 @@ class LostMajorityIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @DisplayName("Row 49: a member with old data returns after the cluster has restarted empty")
+    @DisplayName("a member with old data returns after the cluster has restarted empty")
     void theRemainingMembersBootstrapAnEmptyCluster(boolean inMemory) throws Exception {
         UnaryOperator<MemberSettings> kept = inMemory
                 ? on -> startingEmpty(MemberSettings.memory().with(on.cluster()))

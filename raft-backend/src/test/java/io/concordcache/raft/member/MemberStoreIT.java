@@ -244,7 +244,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 14: a batch larger than a log entry is atomic")
+    @DisplayName("a batch larger than a log entry is atomic")
     void aBatchLargerThanALogEntryIsOneChange() {
         try (MemberStore store = MemberStore.start(MemberSettings.memory())) {
             long cacheId = create(store);
@@ -260,7 +260,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Rows 12 to 14: oversized keys, values and batches")
+    @DisplayName("oversized keys, values and batches")
     void oversizedWritesAreRefusedBeforeTheLog() {
         try (MemberStore store = MemberStore.start(MemberSettings.memory())) {
             long cacheId = create(store);
@@ -324,7 +324,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 31: a directory in use by this process")
+    @DisplayName("a directory in use by this process")
     void aDirectoryInUseIsRefusedAndNothingChanges() {
         try (MemberStore store = MemberStore.start(disk())) {
             fill(store, 5);
@@ -340,7 +340,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 32: a file in place of the directory")
+    @DisplayName("a file in place of the directory")
     void aFileInPlaceOfTheDirectoryIsRefused() throws IOException {
         Files.writeString(directory(), "not a directory");
         assertThatThrownBy(() -> MemberStore.start(disk()))
@@ -349,7 +349,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 32: a directory that cannot be created")
+    @DisplayName("a directory that cannot be created")
     void aDirectoryThatCannotBeWrittenIsRefused() {
         // Even root cannot create anything here.
         Path unwritable = Path.of("/proc/concord");
@@ -359,7 +359,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 26: the directory of another cluster")
+    @DisplayName("the directory of another cluster")
     void anotherClustersDirectoryIsRefused() {
         MemberSettings mine = disk();
         MemberStore.start(mine).close();
@@ -370,7 +370,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 44: a single node whose port is in use")
+    @DisplayName("a single node whose port is in use")
     void anAddressInUseFailsTheStartWithoutExitingTheJvm() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             MemberSettings listening = RecordCopier.with(
@@ -391,7 +391,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 28: a flipped bit in an open log file")
+    @DisplayName("a flipped bit in an open log file")
     void aCorruptLogIsRefused() throws IOException {
         try (MemberStore store = MemberStore.start(disk())) {
             fill(store, 100);
@@ -414,7 +414,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 29: a truncated log file")
+    @DisplayName("a truncated log file")
     void aLogTruncatedWithinItsLastEntryLosesOnlyThatEntry() throws IOException {
         try (MemberStore store = MemberStore.start(disk())) {
             fill(store, 100);
@@ -428,7 +428,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 30: the log lost, but not the vote")
+    @DisplayName("the log lost, but not the vote")
     void aLostLogIsRefused() throws IOException {
         try (MemberStore store = MemberStore.start(disk())) {
             fill(store, 10);
@@ -440,7 +440,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 24: a flipped bit in each snapshot")
+    @DisplayName("a flipped bit in each snapshot")
     void aCorruptSnapshotIsRefused() throws IOException {
         MemberSettings settings = snapshotsEach(disk(), 20);
         try (MemberStore store = MemberStore.start(settings)) {

@@ -118,7 +118,7 @@ class ProcessIT {
     }
 
     @Test
-    @DisplayName("Row 31: a directory in use by another process")
+    @DisplayName("a directory in use by another process")
     void aDirectoryInUseByAnotherProcessIsRefused() throws Exception {
         Path directory = temporary.resolve("data");
         Process writer = start(Writer.class, "DISK", directory.toString());

@@ -74,7 +74,7 @@ class CompressingMarshallerTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LZ4", "ZSTD"})
-    @DisplayName("Row 22: a length beyond the limit")
+    @DisplayName("a length beyond the limit")
     void aBombIsRefusedBeforeAnythingIsAllocated(Compression compression) {
         byte tag = with(compression).marshal(TEXT)[0];
         for (long length : new long[] {MAX + 1L, Integer.MAX_VALUE, Long.MAX_VALUE, -1}) {

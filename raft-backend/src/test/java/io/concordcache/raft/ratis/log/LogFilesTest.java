@@ -90,7 +90,7 @@ class LogFilesTest {
 
     /** Covers each prefix of the last entry, in a file that ends there or continues with zeros. */
     @Test
-    @DisplayName("Row 29: a torn last entry is dropped, with or without zeros behind it")
+    @DisplayName("a torn last entry is dropped, with or without zeros behind it")
     void aTornLastEntryIsDropped() throws IOException {
         byte[] whole = file(10, 300, 150);
         int last = file(10, 300).length;
@@ -119,7 +119,7 @@ class LogFilesTest {
     }
 
     @Test
-    @DisplayName("Row 29: a last entry that lacks a page in its middle is dropped")
+    @DisplayName("a last entry that lacks a page in its middle is dropped")
     void aLastEntryWithAnUnwrittenPageIsDropped() throws IOException {
         Path file = write("log_inprogress_0", withoutPage(padded(file(10, 300, 3 * PAGE)), 1));
         assertThat(LogFiles.check(directory, -1)).isEqualTo(1);
@@ -128,7 +128,7 @@ class LogFilesTest {
 
     /** One fsync covers many entries, and the disk writes their pages in any order. */
     @Test
-    @DisplayName("Row 29: an unwritten page among entries that were never fsynced")
+    @DisplayName("an unwritten page among entries that were never fsynced")
     void aHoleIsDroppedOnlyBeyondTheLastFsync() throws IOException {
         int[][] layouts = {{10, 3 * PAGE, 20, 30}, {PAGE - HEADER - 6, 2 * PAGE, 20, 30}
         }; // within entry 1, and at its start
@@ -184,7 +184,7 @@ class LogFilesTest {
     }
 
     @Test
-    @DisplayName("Row 28: each flipped bit of a closed log file is refused")
+    @DisplayName("each flipped bit of a closed log file is refused")
     void eachFlippedBitOfAClosedFileIsRefused() throws IOException {
         byte[] whole = file(10, 300, 20);
         for (int bit = 0; bit < whole.length * 8; bit++) {
@@ -197,7 +197,7 @@ class LogFilesTest {
 
     /** Including flips that make the last entry look truncated. */
     @Test
-    @DisplayName("Row 28: each flipped bit of an open log file is refused")
+    @DisplayName("each flipped bit of an open log file is refused")
     void eachFlippedBitOfAnOpenFileIsRefused() throws IOException {
         byte[] whole = file(10, 300, 20);
         for (byte[] bytes : new byte[][] {whole, padded(whole)}) {
