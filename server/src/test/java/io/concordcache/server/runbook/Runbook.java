@@ -15,7 +15,7 @@ final class Runbook {
     private static final Path PAGE = Path.of("..", "docs", "operations.md");
 
     /** Sections that describe no procedure. */
-    private static final Set<String> REFERENCE = Set.of("Sizing", "Files");
+    private static final Set<String> REFERENCE = Set.of("Precedence", "Sizing", "Failover time", "Snapshots", "Files");
 
     /** Headings whose procedures are their subsections or the rows of their tables. */
     private static final Set<String> GROUPS = Set.of(

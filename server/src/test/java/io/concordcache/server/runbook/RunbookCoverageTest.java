@@ -43,7 +43,10 @@ class RunbookCoverageTest {
 
     @Test
     void aNewRowOrProcedureIsNoticed() {
-        assertThat(untested(Runbook.text() + "| a new symptom | cause | remedy |\n\n### A new procedure\n"))
+        assertThat(
+                        untested(
+                                Runbook.text()
+                                        + "\n## When something is wrong\n|---|---|---|\n| a new symptom | cause | remedy |\n\n### A new procedure\n"))
                 .containsExactly("a new symptom", "A new procedure");
     }
 }
