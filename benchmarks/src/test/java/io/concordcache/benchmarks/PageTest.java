@@ -77,7 +77,7 @@ class PageTest {
                         | 3 members |  | 390 µs to 423 µs |
 
                         > `benchmarks/run --stalls`, 2026-12-18, [setup](#setups) 1, 2
-                """) + setups("1. 2 cores\n2. Hazelcast 5.7.0: 2 backups\n"));
+                        """) + setups("1. 2 cores\n2. Hazelcast 5.7.0: 2 backups\n"));
     }
 
     @Test

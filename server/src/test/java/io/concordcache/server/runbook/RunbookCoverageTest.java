@@ -43,10 +43,14 @@ class RunbookCoverageTest {
 
     @Test
     void aNewRowOrProcedureIsNoticed() {
-        assertThat(
-                        untested(
-                                Runbook.text()
-                                        + "\n## When something is wrong\n|---|---|---|\n| a new symptom | cause | remedy |\n\n### A new procedure\n"))
-                .containsExactly("a new symptom", "A new procedure");
+        String addition = """
+                ## When something is wrong
+                |---|---|---|
+                | a new symptom | cause | remedy |
+
+                ### A new procedure
+                """;
+
+        assertThat(untested(Runbook.text() + addition)).containsExactly("a new symptom", "A new procedure");
     }
 }
