@@ -30,6 +30,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -128,6 +129,8 @@ public final class Link implements Closeable {
         void writeTo(OutputStream out) throws IOException;
     }
 
+    private record PauseLimit(Duration length, BooleanSupplier applies) {}
+
     private record Frame(Kind kind, Compression how, long id, ByteBuffer body, Runnable written) {}
 
     private final Socket socket;
@@ -145,7 +148,7 @@ public final class Link implements Closeable {
     /** When the current socket write began; 0 while no thread writes. */
     private volatile long stuckSince;
 
-    private volatile long maxStallNanos = STUCK_NANOS;
+    private volatile @Nullable PauseLimit pauseLimit;
 
     /** Confined to the reader thread. */
     private long frameCount;
@@ -159,6 +162,7 @@ public final class Link implements Closeable {
     private long begunBefore;
 
     private long looks;
+    private long silentChecks;
 
     private volatile boolean closed;
     private volatile @Nullable IOException failure;
@@ -182,9 +186,22 @@ public final class Link implements Closeable {
         return since != 0 && System.nanoTime() - since > nanos;
     }
 
-    /** Lets a write wait this long for the peer, on a link whose senders serve nobody else. */
-    public void setMaxStall(Duration limit) {
-        maxStallNanos = limit.toNanos();
+    /**
+     * While the condition holds, the link is closed when the peer has not read, or not sent, for this long. For a peer that pings, and
+     * senders that serve nobody else.
+     */
+    public void limitPauses(Duration length, BooleanSupplier applies) {
+        pauseLimit = new PauseLimit(length, applies);
+    }
+
+    private boolean isPeerUnresponsive() {
+        PauseLimit limit = pauseLimit;
+        if (limit == null || !limit.applies.getAsBoolean()) {
+            silentChecks = 0;
+            return isStalled(STUCK_NANOS);
+        }
+        silentChecks = begun == begunBefore ? silentChecks + 1 : 0;
+        return isStalled(limit.length.toNanos()) || silentChecks * WATCH_MILLIS > limit.length.toMillis();
     }
 
     /** Whether a frame has begun to arrive, and is incomplete. */
@@ -194,7 +211,7 @@ public final class Link implements Closeable {
 
     private void checkProgress() {
         Splice relayed = splice.get();
-        if (isStalled(maxStallNanos) || (relayed != null && relayed.isStalled(STUCK_NANOS))) {
+        if (isPeerUnresponsive() || (relayed != null && relayed.isStalled(STUCK_NANOS))) {
             LOG.debug("closing the connection with {}, which has stopped reading", socket.getRemoteSocketAddress());
             abort();
         }

@@ -6,6 +6,7 @@ import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -41,7 +42,9 @@ final class LinkStream implements ResponseStream {
     private final Consumer<Response> next;
     private final Consumer<@Nullable Throwable> ended;
     private final Function<Response.Failed, ResponseStream> fallback;
-    /** Confined to the reader thread. */
+    /** The fragments of the incoming response. Confined to the reader thread, as is the next field. */
+    private @Nullable ByteBuffer partial;
+
     private boolean hasResponded;
     /** The delivered bytes that have not been returned as credit. Confined to the delivering thread. */
     private long consumedBytes;
@@ -86,12 +89,28 @@ final class LinkStream implements ResponseStream {
             cancel(e);
             return;
         }
-        if (!hasResponded && response instanceof Response.Failed failed && PeerDialect.mayBeMisread(failed)) {
+        if (response instanceof Response.Fragment fragment) {
+            append(fragment);
+        } else if (!hasResponded && response instanceof Response.Failed failed && PeerDialect.mayBeMisread(failed)) {
             fallBack(failed);
         } else {
             accept(response, bytes);
         }
         hasResponded = true;
+    }
+
+    private void append(Response.Fragment fragment) {
+        long missing = partial == null ? fragment.totalBytes() : partial.remaining();
+        if (missing > Link.MAX_MESSAGE_BYTES || missing < fragment.bytes().length()) {
+            cancel(new IOException("a fragment does not fit a response of " + fragment.totalBytes() + " bytes"));
+            return;
+        }
+        ByteBuffer whole = partial == null ? ByteBuffer.allocate((int) missing) : partial;
+        whole.put(fragment.bytes().unwrap());
+        partial = whole.hasRemaining() ? whole : null;
+        if (partial == null) {
+            received(whole.flip());
+        }
     }
 
     private void accept(Response response, int bytes) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Multiplexes streams from one member over one {@link Link}. When that breaks, its streams fail; it does not reconnect. Thread-safe. */
 final class StreamConnection implements Link.Receiver {
-    /** A connection with streams is pinged if it has been silent for this long. */
+    /** A connection with streams is pinged at this interval. The member closes it if the pings stop. */
     private static final long KEEP_ALIVE_MILLIS = 10_000;
     /** A ping's timeout is counted in steps, so that a pause of this process does not use it up. */
     private static final long PING_STEP_MILLIS = 500;
@@ -138,9 +138,8 @@ final class StreamConnection implements Link.Receiver {
     }
 
     private void keepAlive() {
-        long before = activity.get();
         schedule(KEEP_ALIVE_MILLIS, () -> {
-            if (!streams.isEmpty() && isSilentSince(before)) {
+            if (!streams.isEmpty()) {
                 ping();
             }
             keepAlive();
@@ -201,7 +200,11 @@ final class StreamConnection implements Link.Receiver {
         if (!hasResponded()) {
             context.reportUnreachable(member);
         }
-        fail(new IllegalStateException("the connection to " + member + " was closed"));
+        IOException refused;
+        synchronized (this) {
+            refused = link == null ? null : link.failure();
+        }
+        fail(new IllegalStateException("the connection to " + member + " was closed", refused));
     }
 
     /** Closes the connection, and ends its streams on other threads. */

@@ -369,6 +369,9 @@ public sealed interface Response {
     /** The next chunk of a streamed {@link SnapshotCodec snapshot}. */
     record BackupChunk(Bytes bytes) implements Response {}
 
+    /** A part of a stream's large encoded response, so that the other streams of its link need not wait for all of it. */
+    record Fragment(long totalBytes, Bytes bytes) implements Response {}
+
     /**
      * The response to a {@link Request.Fetch}: one chunk of a snapshot file.
      *

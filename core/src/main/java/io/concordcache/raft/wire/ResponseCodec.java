@@ -77,7 +77,8 @@ public final class ResponseCodec {
         EVICTED,
         SHARD_WITH_DETAILS,
         SHARD_EFFECTS,
-        PREVIEW
+        PREVIEW,
+        FRAGMENT
     }
 
     private ResponseCodec() {}
@@ -129,6 +130,10 @@ public final class ResponseCodec {
         ByteWriter out = new ByteWriter((int) Math.min(MAX_PRESIZE, Math.max(SMALL, sizeBound(response))));
         if (response instanceof Response.Done) {
             EnumCodec.write(out, ResponseTag.DONE);
+        } else if (response instanceof Response.Fragment fragment) {
+            EnumCodec.write(out, ResponseTag.FRAGMENT);
+            out.writeVarLong(fragment.totalBytes());
+            out.writeBytes(fragment.bytes());
         } else if (response instanceof Response.Preview preview) {
             EnumCodec.write(out, ResponseTag.PREVIEW);
             out.writeString(preview.effect());
@@ -294,6 +299,7 @@ public final class ResponseCodec {
         ResponseTag tag = EnumCodec.read(in, ResponseTag.values(), "response");
         return switch (tag) {
             case DONE -> new Response.Done();
+            case FRAGMENT -> new Response.Fragment(in.readVarLong(), in.readBytes());
             case PREVIEW -> new Response.Preview(in.readString());
             case NOT_LEADER -> new Response.NotLeader(readOptional(in, FieldCodec::readMember));
             case FAILED ->

@@ -119,6 +119,7 @@ class RpcCodecTest {
     static Stream<Response> responses() {
         return Stream.of(
                 new Response.Done(),
+                new Response.Fragment(9, Bytes.wrap(new byte[] {1, 2})),
                 new Response.Preview("x"),
                 new Response.NotLeader(null),
                 new Response.NotLeader(N),

@@ -116,18 +116,15 @@ public final class ReplyBuffers {
             return release;
         }
 
-        /** Waits for room as long as the link is open. */
-        Runnable await(long bytes) throws IOException {
-            Runnable release = reserve(bytes);
-            while (release == null) {
-                if (!link.isOpen() || Thread.currentThread().isInterrupted()) {
-                    throw new IOException("the connection is closed");
-                }
-                LockSupport.parkNanos(
-                        TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)); // with too many waiters, reserve returns at once
-                release = reserve(bytes);
+        /** Waits until there may be room, or for a moment. */
+        void awaitRoomBriefly(long bytes) throws IOException {
+            if (!link.isOpen() || Thread.currentThread().isInterrupted()) {
+                throw new IOException("the connection is closed");
             }
-            return release;
+            closeStalled();
+            if (!awaitRoom(bytes)) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+            }
         }
 
         /** Counts a reply that can neither wait nor be refused, such as the outcome of a write. */

@@ -109,6 +109,11 @@ public final class RpcService {
             return request instanceof Request.StreamControl control ? control : null;
         }
 
+        /** Whether clients also make this call on their link for streams. */
+        public boolean accompaniesStreams() {
+            return request == null || request instanceof Request.Probe || request instanceof Request.Progress;
+        }
+
         /** Whether {@link #answer} does not block. */
         public boolean isQuick() {
             return request == null

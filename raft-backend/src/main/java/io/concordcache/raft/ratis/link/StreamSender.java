@@ -1,6 +1,7 @@
 package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.access.RateLimitedLogger;
+import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.link.Link;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.wire.Request;
@@ -22,7 +23,7 @@ import org.slf4j.Logger;
 
 /**
  * Serves the streams of one inbound link. Producers, the apply thread among them, only queue responses. A pool thread encodes and writes
- * them, once the {@link ReplyBuffers} have room. Thread-safe; handlers run without this object's lock.
+ * them, once the {@link ReplyBuffers} have room. The streams take turns, frame by frame. Thread-safe; handlers run without this object's lock.
  */
 public final class StreamSender {
     /** A client has one stream for each cache that it subscribes to. */
@@ -33,19 +34,25 @@ public final class StreamSender {
     /** A stream that has queued this much is not ready. */
     private static final long MAX_QUEUED_BYTES = 32 << 10;
     /** A client keeps its streams through a GC pause of this length, unless the reply buffers are needed. */
-    private static final Duration MAX_STALL = Duration.ofMinutes(1);
+    private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
+
+    private static final int FRAGMENT_BYTES = 80 << 10;
 
     private final Link link;
     private final ReplyBuffers.Connection buffers;
     private final Executor executor;
     private final BiConsumer<Request, StreamSink> handler;
     private final Map<Long, LinkSink> streams = new ConcurrentHashMap<>();
-    /** Guarded by this, as are the next field and the state of each sink. */
-    private final Queue<Message> queue = new ArrayDeque<>();
+    /** The streams that wait for their turn to write. Guarded by this, as are the next field and the state of each sink. */
+    private final Queue<LinkSink> turns = new ArrayDeque<>();
 
     private boolean isWriting;
+    private volatile boolean hasOtherCalls;
 
-    private record Message(LinkSink sink, Response response, long sizeBound) {}
+    private record Message(Response response, long sizeBound) {}
+
+    /** The unsent rest of a message, and the task that frees its buffer. */
+    private record Encoded(ByteBuffer rest, int totalBytes, Runnable release) {}
 
     /** @param handler starts a stream; may block */
     public StreamSender(
@@ -80,7 +87,7 @@ public final class StreamSender {
                             "this client has " + MAX_STREAMS + " streams open; close caches or listeners")));
             return;
         }
-        link.setMaxStall(MAX_STALL);
+        link.limitPauses(MAX_PAUSE, () -> !hasOtherCalls && !streams.isEmpty());
         LinkSink sink = new LinkSink(id, open);
         streams.put(id, sink);
         execute(() -> sink.run(() -> handler.accept(open.request(), sink)));
@@ -88,6 +95,13 @@ public final class StreamSender {
 
     private static Response unavailable(String why) {
         return new Response.Failed(Response.Failed.Kind.UNAVAILABLE, "", why);
+    }
+
+    /** Reports a call whose response may be sent by a thread that must not wait long for this link. */
+    public void onOtherCall() {
+        if (!hasOtherCalls) {
+            hasOtherCalls = true;
+        }
     }
 
     /** Cancels all streams; to be called after the link's last frame. */
@@ -103,15 +117,30 @@ public final class StreamSender {
         }
     }
 
-    private synchronized @Nullable Message next() {
-        isWriting = !queue.isEmpty();
-        return queue.poll();
+    private synchronized @Nullable LinkSink next() {
+        isWriting = !turns.isEmpty();
+        return turns.poll();
+    }
+
+    /** Gives a stream another turn if it has more to write; returns how many streams wait. */
+    private synchronized int requeue(LinkSink sink) {
+        sink.hasTurn = !sink.queue.isEmpty() || sink.encoded != null;
+        if (sink.hasTurn) {
+            turns.add(sink);
+        }
+        return turns.size();
     }
 
     private void writeQueued() {
         try {
-            for (Message message = next(); message != null; message = next()) {
-                write(message);
+            int withoutRoom = 0;
+            for (LinkSink sink = next(); sink != null; sink = next()) {
+                long missing = sink.writeFrame();
+                withoutRoom = missing == 0 ? 0 : withoutRoom + 1;
+                if (requeue(sink) <= withoutRoom && missing > 0) {
+                    buffers.awaitRoomBriefly(missing);
+                    withoutRoom = 0;
+                }
             }
         } catch (IOException e) {
             LOG.debug("the caller has disconnected", e);
@@ -125,21 +154,14 @@ public final class StreamSender {
         }
     }
 
-    private void write(Message message) throws IOException {
-        LinkSink sink = message.sink;
-        Runnable release = buffers.await(message.sizeBound);
-        ByteBuffer body = ResponseCodec.encode(message.response);
-        int bytes = body.remaining();
-        if (message.response instanceof Response.Done) {
-            streams.remove(sink.id, sink);
-        }
-        var unused = link.send(Link.Kind.ANSWER, sink.id, body, release);
-        sink.update(-bytes, message.sizeBound);
-    }
-
     private final class LinkSink implements StreamSink {
         private final long id;
         private final Request.OpenStream opened;
+        private final Queue<Message> queue = new ArrayDeque<>();
+        /** The head of the queue, once it is being written. Confined to the writing thread. */
+        private @Nullable Encoded encoded;
+
+        private boolean hasTurn;
         private long credit;
         private long queuedBytes;
         private boolean isAwaited;
@@ -205,7 +227,7 @@ public final class StreamSender {
 
         @Override
         public void send(Response response) {
-            Message message = new Message(this, response, ResponseCodec.streamedSizeBound(response));
+            Message message = new Message(response, ResponseCodec.streamedSizeBound(response));
             synchronized (StreamSender.this) {
                 if (isComplete || isCancelled) {
                     return;
@@ -213,6 +235,10 @@ public final class StreamSender {
                 isComplete = response instanceof Response.Done;
                 queue.add(message);
                 queuedBytes += message.sizeBound;
+                if (!hasTurn) {
+                    hasTurn = true;
+                    turns.add(this);
+                }
                 if (isWriting) {
                     return;
                 }
@@ -224,6 +250,55 @@ public final class StreamSender {
         @Override
         public void complete() {
             send(new Response.Done());
+        }
+
+        /** Writes the next frame, if any, and returns 0; or returns the size for which the reply buffers have no room. */
+        private long writeFrame() throws IOException {
+            Message message;
+            synchronized (StreamSender.this) {
+                message = queue.peek();
+            }
+            Encoded current = encoded;
+            encoded = null;
+            if (message == null) { // cancelled
+                if (current != null) {
+                    current.release.run();
+                }
+                return 0;
+            }
+            if (current == null) {
+                Runnable release = buffers.tryReserve(message.sizeBound);
+                if (release == null) {
+                    return message.sizeBound;
+                }
+                ByteBuffer body = ResponseCodec.encode(message.response);
+                current = new Encoded(body, body.remaining(), release);
+            }
+            boolean isLast = current.rest.remaining() <= FRAGMENT_BYTES;
+            ByteBuffer frame = current.totalBytes <= FRAGMENT_BYTES ? current.rest : nextFragment(current);
+            var unused = link.send(Link.Kind.ANSWER, id, frame, isLast ? current.release : () -> {});
+            if (isLast) {
+                written(message, current.totalBytes);
+            } else {
+                encoded = current;
+            }
+            return 0;
+        }
+
+        private static ByteBuffer nextFragment(Encoded of) {
+            byte[] part = new byte[Math.min(FRAGMENT_BYTES, of.rest.remaining())];
+            of.rest.get(part);
+            return ResponseCodec.encode(new Response.Fragment(of.totalBytes, Bytes.wrap(part)));
+        }
+
+        private void written(Message message, int bytes) {
+            synchronized (StreamSender.this) {
+                queue.poll();
+            }
+            if (message.response instanceof Response.Done) {
+                streams.remove(id, this);
+            }
+            update(-bytes, message.sizeBound);
         }
 
         private void update(long addedCredit, long dequeuedBytes) {
@@ -242,7 +317,7 @@ public final class StreamSender {
         private void run(Runnable producer) {
             try {
                 producer.run();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | OutOfMemoryError e) {
                 if (FAILED.tryAcquire()) {
                     LOG.warn("a stream failed{}", FAILED.suppressedSuffix(), e);
                 }
@@ -255,7 +330,7 @@ public final class StreamSender {
         private void cancel() {
             stopProducer();
             synchronized (StreamSender.this) {
-                queue.removeIf(message -> message.sink == this);
+                queue.clear();
             }
             streams.remove(id, this);
         }

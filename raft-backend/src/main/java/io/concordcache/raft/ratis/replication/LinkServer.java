@@ -396,6 +396,9 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
                 streams.received(id, control);
                 return;
             }
+            if (!call.accompaniesStreams()) {
+                streams.onOtherCall();
+            }
             if (call.isQuick()) {
                 CompletableFuture<ByteBuffer> reply = call.answer();
                 releasePermit(); // not after the reply, which may wait for a message behind the next large call

@@ -23,6 +23,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
@@ -56,6 +57,9 @@ class StreamSenderTest {
     private final BlockingQueue<StreamSink> sinks = new LinkedBlockingQueue<>();
     private final List<Link> links = new CopyOnWriteArrayList<>();
 
+    private final List<Runnable> deferred = new CopyOnWriteArrayList<>();
+    private volatile boolean isPaused;
+
     StreamSenderTest() throws IOException {
         var unused = executor.submit(() -> {
             while (true) {
@@ -69,7 +73,17 @@ class StreamSenderTest {
     private Link.Receiver serve(Link link) {
         links.add(link);
         ReplyBuffers.Connection buffers = replies.open(link, "test");
-        StreamSender sender = new StreamSender(link, buffers, executor, (request, sink) -> sinks.add(sink));
+        StreamSender sender = new StreamSender(
+                link,
+                buffers,
+                task -> {
+                    if (isPaused) {
+                        deferred.add(task);
+                    } else {
+                        executor.execute(task);
+                    }
+                },
+                (request, sink) -> sinks.add(sink));
         return new Link.Receiver() {
             @Override
             public void received(Link.Kind kind, long id, ByteBuffer body) throws IOException {
@@ -194,5 +208,37 @@ class StreamSenderTest {
         channels.close();
         assertThat(open.end.get()).isNotNull();
         open.cancelled.get();
+    }
+
+    @Test
+    void aSmallMessageOvertakesTheLargeOnesOfOtherStreams() throws Exception {
+        List<Integer> sizes = new CopyOnWriteArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            channels.stream(
+                            member,
+                            new Request.Backup(),
+                            chunk -> sizes.add(
+                                    ((Response.BackupChunk) chunk).bytes().length()),
+                            failure -> {})
+                    .request(1);
+        }
+        await().until(() -> sinks.size() == 3);
+
+        isPaused = true;
+        for (int bytes : new int[] {8 << 20, 9 << 20, 1}) { // the second has to wait for the reply buffers
+            sinks.take().send(new Response.BackupChunk(Bytes.wrap(new byte[bytes])));
+        }
+        deferred.forEach(Runnable::run);
+
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(sizes).containsExactly(1, 8 << 20, 9 << 20));
+    }
+
+    @Test
+    void aClientThatStopsPingingLosesItsStreams() throws Exception {
+        Transfer stalled = new Transfer(100, CHUNK_BYTES);
+        links.get(0).limitPauses(Duration.ofMillis(600), () -> true);
+        stalled.cancelled.get();
+        assertThat(stalled.end.get()).isNotNull();
     }
 }
