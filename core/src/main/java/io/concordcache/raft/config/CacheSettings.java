@@ -45,8 +45,8 @@ public record CacheSettings(
     public record Near(boolean on, long maxEntries, Duration maxStaleness) {
         /** @throws IllegalArgumentException if a component is out of its range */
         public Near {
-            SettingTable.NEAR_CACHE_MAX_ENTRIES.check(maxEntries);
-            SettingTable.NEAR_CACHE_MAX_STALENESS.check(maxStaleness);
+            CacheSettingTable.NEAR_CACHE_MAX_ENTRIES.check(maxEntries);
+            CacheSettingTable.NEAR_CACHE_MAX_STALENESS.check(maxStaleness);
         }
 
         /** Returns the bound, or 0 if the near cache is off. */
@@ -62,11 +62,11 @@ public record CacheSettings(
 
     /** @throws IllegalArgumentException if a component is out of its range */
     public CacheSettings {
-        SettingTable.MAX_ENTRIES.check(maxEntries);
-        SettingTable.MAX_BYTES.check(maxBytes);
-        SettingTable.COMPRESSION_THRESHOLD.check(compressionThreshold);
+        CacheSettingTable.MAX_ENTRIES.check(maxEntries);
+        CacheSettingTable.MAX_BYTES.check(maxBytes);
+        CacheSettingTable.COMPRESSION_THRESHOLD.check(compressionThreshold);
         if (timeToLive != null) {
-            SettingTable.TIME_TO_LIVE.check(timeToLive);
+            CacheSettingTable.TIME_TO_LIVE.check(timeToLive);
         }
     }
 }

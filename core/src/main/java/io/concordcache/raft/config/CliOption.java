@@ -27,11 +27,11 @@ public record CliOption(
         List<String> names = new ArrayList<>(List.of(name(key)));
         if (key.startsWith(LIMITS)) {
             names.add("--limit-" + key.substring(LIMITS.length()).replace('.', '-'));
-        } else if (key.equals(SettingTable.TLS.key())) {
+        } else if (key.equals(SecuritySettingTable.TLS.key())) {
             names.add("--tls");
-        } else if (key.equals(SettingTable.SHARD_NAME.key())) {
+        } else if (key.equals(ClusterSettingTable.SHARD_NAME.key())) {
             names.add("--shard");
-        } else if (key.equals(SettingTable.SHARD_HOME.key())) {
+        } else if (key.equals(ClusterSettingTable.SHARD_HOME.key())) {
             names.add("--home");
         }
         String unit = setting.type().unit();

@@ -13,20 +13,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CliSettings {
     private static final List<Setting<?>> OWN = List.of(
-            SettingTable.CLUSTER_NAME,
-            SettingTable.SERVERS,
-            SettingTable.TLS,
-            SettingTable.TLS_CERTIFICATE,
-            SettingTable.TLS_KEY,
-            SettingTable.TLS_KEYSTORE,
-            SettingTable.TLS_KEYSTORE_PASSWORD_FILE,
-            SettingTable.TLS_KEYSTORE_PASSWORD,
-            SettingTable.TLS_TRUST,
-            SettingTable.TOKEN_FILE,
-            SettingTable.TOKEN,
-            SettingTable.KEY_LIMIT,
-            SettingTable.VALUE_LIMIT,
-            SettingTable.LOG_ENTRY_LIMIT);
+            ClusterSettingTable.CLUSTER_NAME,
+            ClusterSettingTable.SERVERS,
+            SecuritySettingTable.TLS,
+            SecuritySettingTable.TLS_CERTIFICATE,
+            SecuritySettingTable.TLS_KEY,
+            SecuritySettingTable.TLS_KEYSTORE,
+            SecuritySettingTable.TLS_KEYSTORE_PASSWORD_FILE,
+            SecuritySettingTable.TLS_KEYSTORE_PASSWORD,
+            SecuritySettingTable.TLS_TRUST,
+            SecuritySettingTable.TOKEN_FILE,
+            SecuritySettingTable.TOKEN,
+            StorageSettingTable.KEY_LIMIT,
+            StorageSettingTable.VALUE_LIMIT,
+            StorageSettingTable.LOG_ENTRY_LIMIT);
 
     private CliSettings() {}
 
@@ -42,7 +42,7 @@ public final class CliSettings {
      */
     public static ClientSettings load(SettingsLoader sources, @Nullable String file, Map<String, String> options) {
         List<RawValue> all = new ArrayList<>();
-        all.add(new RawValue(SettingTable.SERVERS.key(), "127.0.0.1:7800", Origin.DEFAULT));
+        all.add(new RawValue(ClusterSettingTable.SERVERS.key(), "127.0.0.1:7800", Origin.DEFAULT));
         all.addAll(file == null ? List.of() : ConfigFile.read(file));
         sources.warnOfMistypedVariables();
         SettingsLoader own = sources.restrictedTo(OWN);
@@ -56,9 +56,9 @@ public final class CliSettings {
         }
         byKey.keySet().retainAll(OWN.stream().map(Setting::key).toList());
         sources.expandPaths(byKey);
-        RawValue tokenFile = byKey.get(SettingTable.TOKEN_FILE.key());
-        if (tokenFile != null && SettingTable.TOKEN_FILE.parse(tokenFile) != null) {
-            byKey.remove(SettingTable.TOKEN.key()); // the file takes precedence, as in earlier releases
+        RawValue tokenFile = byKey.get(SecuritySettingTable.TOKEN_FILE.key());
+        if (tokenFile != null && SecuritySettingTable.TOKEN_FILE.parse(tokenFile) != null) {
+            byKey.remove(SecuritySettingTable.TOKEN.key()); // the file takes precedence, as in earlier releases
         }
         return (ClientSettings) new SettingsAssembler(byKey).settings().node();
     }

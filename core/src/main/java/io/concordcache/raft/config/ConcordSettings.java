@@ -92,7 +92,7 @@ public record ConcordSettings(
 
     boolean isDeclared(String cacheName) {
         return matchingLayers(cacheName)
-                .map(layer -> SettingTable.cacheKey(layer.pattern(), SettingTable.DECLARED))
+                .map(layer -> SettingTable.cacheKey(layer.pattern(), CacheSettingTable.DECLARED))
                 .flatMap(key -> effective.stream().filter(each -> each.key().equals(key)))
                 .limit(1)
                 .anyMatch(each -> Boolean.parseBoolean(each.shown()));

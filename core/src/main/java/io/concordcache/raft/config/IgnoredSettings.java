@@ -55,7 +55,7 @@ final class IgnoredSettings {
         if (ignored.isEmpty()) {
             return;
         }
-        String hint = role == NodeRole.SINGLE_NODE && isSet(SettingTable.LISTEN)
+        String hint = role == NodeRole.SINGLE_NODE && isSet(ClusterSettingTable.LISTEN)
                 ? ". A single node opens no port, though listen makes it filter classes as a cluster does; to accept"
                         + " clients, also set members to this node's address"
                 : "";
@@ -63,22 +63,22 @@ final class IgnoredSettings {
     }
 
     private @Nullable String missingPrerequisite(Setting<?> setting) {
-        if (setting.equals(SettingTable.TLS_CLIENT_CERTIFICATE)) {
-            return isSet(SettingTable.TLS) ? null : "tls.enabled";
+        if (setting.equals(SecuritySettingTable.TLS_CLIENT_CERTIFICATE)) {
+            return isSet(SecuritySettingTable.TLS) ? null : "tls.enabled";
         }
-        if (setting.equals(SettingTable.ADMIN_CLIENT_CERTIFICATE)) {
-            return isSet(SettingTable.ADMIN) && isSet(SettingTable.TLS) ? null : "admin and tls.enabled";
+        if (setting.equals(SecuritySettingTable.ADMIN_CLIENT_CERTIFICATE)) {
+            return isSet(ClusterSettingTable.ADMIN) && isSet(SecuritySettingTable.TLS) ? null : "admin and tls.enabled";
         }
-        if (setting.equals(SettingTable.MEMBERS_COUNT)) {
-            return isSet(SettingTable.MEMBERS_DNS) ? null : "members.dns";
+        if (setting.equals(ClusterSettingTable.MEMBERS_COUNT)) {
+            return isSet(ClusterSettingTable.MEMBERS_DNS) ? null : "members.dns";
         }
-        if (setting.equals(SettingTable.MEMBERS_AWAY)) {
-            return isSet(SettingTable.MEMBERS_VOTERS) || isSet(SettingTable.LOST_MAJORITY)
+        if (setting.equals(ClusterSettingTable.MEMBERS_AWAY)) {
+            return isSet(ClusterSettingTable.MEMBERS_VOTERS) || isSet(ClusterSettingTable.LOST_MAJORITY)
                     ? null
                     : "members.voters or lost-majority";
         }
-        if (setting.equals(SettingTable.COMPRESSION_THRESHOLD)) {
-            return isSet(SettingTable.COMPRESSION) ? null : "compression";
+        if (setting.equals(CacheSettingTable.COMPRESSION_THRESHOLD)) {
+            return isSet(CacheSettingTable.COMPRESSION) ? null : "compression";
         }
         return null;
     }

@@ -52,7 +52,7 @@ public final class PartitioningResolver {
     }
 
     private static String key(String pattern) {
-        return SettingTable.cacheKey(pattern, SettingTable.PARTITIONED);
+        return SettingTable.cacheKey(pattern, CacheSettingTable.PARTITIONED);
     }
 
     /** Returns the base, with the other's value if its source has higher precedence. */

@@ -47,7 +47,7 @@ public record ServerSettings(
         return SettingTable.NODE.contains(setting)
                 && !SettingTable.CLIENTS_ONLY.contains(setting)
                 && !setting.secret()
-                && !setting.equals(SettingTable.ALLOWED_CLASSES);
+                && !setting.equals(SecuritySettingTable.ALLOWED_CLASSES);
     }
 
     /** Returns the setting's option names for the reference; empty if it has none. */
@@ -87,36 +87,37 @@ public record ServerSettings(
             RawValue value = normalizeLegacyForms(given);
             SettingsLoader.check(value);
             byKey.put(value.key(), value);
-            if (value.key().equals(SettingTable.LISTEN.key())) {
-                singleAddress = SettingTable.LISTEN.parse(value) == null ? DEFAULT_ADDRESS : given.text();
+            if (value.key().equals(ClusterSettingTable.LISTEN.key())) {
+                singleAddress = ClusterSettingTable.LISTEN.parse(value) == null ? DEFAULT_ADDRESS : given.text();
             }
         }
         refuseClient(byKey);
         sources.expandPaths(byKey);
         IgnoredSettings ignored = new IgnoredSettings(NodeRole.SERVER, byKey);
-        if (value(byKey, SettingTable.MEMBERS) == null
-                && value(byKey, SettingTable.MEMBERS_DNS) == null
-                && value(byKey, SettingTable.MEMBERS_FILE) == null) {
+        if (value(byKey, ClusterSettingTable.MEMBERS) == null
+                && value(byKey, ClusterSettingTable.MEMBERS_DNS) == null
+                && value(byKey, ClusterSettingTable.MEMBERS_FILE) == null) {
             Member alone = Member.parse(singleAddress);
-            RawValue named = byKey.get(SettingTable.MEMBER.key());
+            RawValue named = byKey.get(ClusterSettingTable.MEMBER.key());
             if (named != null
                     && !named.text().equals(alone.id())
                     && !named.text().equals(alone.address())) {
                 ignored.add(named, "members");
             }
-            set(byKey, SettingTable.MEMBERS, alone.toString());
-            set(byKey, SettingTable.MEMBER, alone.id());
+            set(byKey, ClusterSettingTable.MEMBERS, alone.toString());
+            set(byKey, ClusterSettingTable.MEMBER, alone.id());
         }
-        if (!byKey.containsKey(SettingTable.DURABILITY.key()) && value(byKey, SettingTable.DIRECTORY) != null) {
-            set(byKey, SettingTable.DURABILITY, "disk");
+        if (!byKey.containsKey(StorageSettingTable.DURABILITY.key())
+                && value(byKey, StorageSettingTable.DIRECTORY) != null) {
+            set(byKey, StorageSettingTable.DURABILITY, "disk");
         }
         ConcordSettings settings = new SettingsAssembler(byKey).settings();
         MemberSettings member = (MemberSettings) settings.node();
-        if (!namesThisServer(clientValues.get(SettingTable.SERVERS.key()), member)) {
+        if (!namesThisServer(clientValues.get(ClusterSettingTable.SERVERS.key()), member)) {
             clientValues.values().forEach(ignored::add);
         }
-        String shard = value(byKey, SettingTable.SHARD_NAME);
-        List<Member> home = value(byKey, SettingTable.SHARD_HOME);
+        String shard = value(byKey, ClusterSettingTable.SHARD_NAME);
+        List<Member> home = value(byKey, ClusterSettingTable.SHARD_HOME);
         if (shard != null && home == null) {
             throw new ConfigurationException(
                     "shard.name needs shard.home, the servers of the home shard to register with");
@@ -128,8 +129,8 @@ public record ServerSettings(
         ignored.warn();
         return new ServerSettings(
                 member,
-                value(byKey, SettingTable.ADMIN),
-                Objects.equals(value(byKey, SettingTable.ADMIN_CLIENT_CERTIFICATE), "required"),
+                value(byKey, ClusterSettingTable.ADMIN),
+                Objects.equals(value(byKey, SecuritySettingTable.ADMIN_CLIENT_CERTIFICATE), "required"),
                 settings,
                 shard,
                 home == null ? List.of() : home);
@@ -148,8 +149,8 @@ public record ServerSettings(
     }
 
     private static void refuseClient(Map<String, RawValue> byKey) {
-        RawValue servers = byKey.get(SettingTable.SERVERS.key());
-        if (servers != null && SettingTable.SERVERS.parse(servers) != null) {
+        RawValue servers = byKey.get(ClusterSettingTable.SERVERS.key());
+        if (servers != null && ClusterSettingTable.SERVERS.parse(servers) != null) {
             throw new ConfigurationException(
                     "servers is for clients, but this is a server; remove it, or set members instead (servers: "
                             + servers.origin() + ")");
@@ -163,10 +164,10 @@ public record ServerSettings(
             return value;
         }
         String text = value.text();
-        if (value.key().equals(SettingTable.READ_LEASE.key())
+        if (value.key().equals(ClusterSettingTable.READ_LEASE.key())
                 && NO_TIME.matcher(text).matches()) {
             text = "off";
-        } else if (value.key().equals(SettingTable.LISTEN.key())) {
+        } else if (value.key().equals(ClusterSettingTable.LISTEN.key())) {
             text = text.substring(text.indexOf('=') + 1); // strips the id of a one-member cluster
         }
         return new RawValue(value.key(), text, value.origin());

@@ -24,6 +24,10 @@ record Setting<T>(
         String tooSmall,
         String tooLarge,
         Set<NodeRole> roles) {
+    static final Set<NodeRole> STORES = Set.of(NodeRole.SINGLE_NODE, NodeRole.MEMBER, NodeRole.SERVER);
+    static final Set<NodeRole> CLUSTER_MEMBERS = Set.of(NodeRole.MEMBER, NodeRole.SERVER);
+    static final Set<NodeRole> NETWORKED = Set.of(NodeRole.MEMBER, NodeRole.SERVER, NodeRole.CLIENT);
+    static final Set<NodeRole> APPLICATIONS = Set.of(NodeRole.SINGLE_NODE, NodeRole.MEMBER, NodeRole.CLIENT);
 
     private static final String MASK = "********";
 

@@ -39,6 +39,9 @@ record SettingType<T>(
         Function<T, String> printer,
         @Nullable String word,
         @Nullable T wordValue) {
+    static final long KB = 1L << 10;
+    static final long MB = 1L << 20;
+    static final long GB = 1L << 30;
 
     private static final Pattern SIZE =
             Pattern.compile("(\\d+)(?:\\.(\\d{1,20}))?\\s*(?:([KMGT])I?B?|B)?", Pattern.CASE_INSENSITIVE);

@@ -41,12 +41,12 @@ final class SettingsAssembler {
             .toList();
 
     private static final List<Setting<?>> ONLY_WITH_TLS = List.of(
-            SettingTable.TLS_CERTIFICATE,
-            SettingTable.TLS_KEY,
-            SettingTable.TLS_KEYSTORE,
-            SettingTable.TLS_KEYSTORE_PASSWORD_FILE,
-            SettingTable.TLS_KEYSTORE_PASSWORD,
-            SettingTable.TLS_TRUST);
+            SecuritySettingTable.TLS_CERTIFICATE,
+            SecuritySettingTable.TLS_KEY,
+            SecuritySettingTable.TLS_KEYSTORE,
+            SecuritySettingTable.TLS_KEYSTORE_PASSWORD_FILE,
+            SecuritySettingTable.TLS_KEYSTORE_PASSWORD,
+            SecuritySettingTable.TLS_TRUST);
 
     /**
      * The sources that may hold a secret. URIs and files get logged and copied, and process arguments are visible to
@@ -76,10 +76,10 @@ final class SettingsAssembler {
         return new ConcordSettings(
                 node(),
                 layers,
-                required(SettingTable.ALLOWED_CLASSES),
-                required(SettingTable.CLASS_FILTER),
-                required(SettingTable.SINGLE_NODE_FILTER),
-                Math.toIntExact(required(SettingTable.MAX_DEPTH)),
+                required(SecuritySettingTable.ALLOWED_CLASSES),
+                required(SecuritySettingTable.CLASS_FILTER),
+                required(SecuritySettingTable.SINGLE_NODE_FILTER),
+                Math.toIntExact(required(SecuritySettingTable.MAX_DEPTH)),
                 effective(caches),
                 "");
     }
@@ -101,7 +101,7 @@ final class SettingsAssembler {
 
     private StoreSettings node() {
         warnOfNoBreakSpaces();
-        return value(SettingTable.SERVERS) == null ? member() : client();
+        return value(ClusterSettingTable.SERVERS) == null ? member() : client();
     }
 
     /** Builds a client's settings. Rejects member settings, which would have no effect. */
@@ -113,51 +113,51 @@ final class SettingsAssembler {
                             ? setting.key() + " is for members, but servers is set, which makes this JVM a client;"
                                     + " remove one of the two"
                             : null,
-                    SettingTable.SERVERS,
+                    ClusterSettingTable.SERVERS,
                     setting);
         }
         refuseLargeKeys();
         TlsSettings tls = tls();
         return new ClientSettings(
-                required(SettingTable.CLUSTER_NAME),
-                required(SettingTable.SERVERS),
+                required(ClusterSettingTable.CLUSTER_NAME),
+                required(ClusterSettingTable.SERVERS),
                 tls,
                 token(tls),
-                required(SettingTable.OPERATION_TIMEOUT),
+                required(ClusterSettingTable.OPERATION_TIMEOUT),
                 sizes(),
-                required(SettingTable.READ_LEASE),
-                required(SettingTable.START_WITHOUT_SERVERS));
+                required(ClusterSettingTable.READ_LEASE),
+                required(ClusterSettingTable.START_WITHOUT_SERVERS));
     }
 
     private SizeLimits sizes() {
         return new SizeLimits(
-                Math.toIntExact(required(SettingTable.KEY_LIMIT)),
-                Math.toIntExact(required(SettingTable.VALUE_LIMIT)),
-                Math.toIntExact(required(SettingTable.LOG_ENTRY_LIMIT)),
-                required(SettingTable.MEMORY_MAX));
+                Math.toIntExact(required(StorageSettingTable.KEY_LIMIT)),
+                Math.toIntExact(required(StorageSettingTable.VALUE_LIMIT)),
+                Math.toIntExact(required(StorageSettingTable.LOG_ENTRY_LIMIT)),
+                required(StorageSettingTable.MEMORY_MAX));
     }
 
     private @Nullable Secret token(@Nullable TlsSettings tls) {
-        rejectExposedSecret(SettingTable.TOKEN, SettingTable.TOKEN_FILE);
-        String text = value(SettingTable.TOKEN);
-        Path file = value(SettingTable.TOKEN_FILE);
+        rejectExposedSecret(SecuritySettingTable.TOKEN, SecuritySettingTable.TOKEN_FILE);
+        String text = value(SecuritySettingTable.TOKEN);
+        Path file = value(SecuritySettingTable.TOKEN_FILE);
         refuse(
                 text != null && file != null ? "the token is given twice; keep one" : null,
-                SettingTable.TOKEN,
-                SettingTable.TOKEN_FILE);
+                SecuritySettingTable.TOKEN,
+                SecuritySettingTable.TOKEN_FILE);
         refuse(
                 tls == null && (text != null || file != null)
                         ? "a token is set, but tls.enabled is false: it would be sent in clear text; set both"
                         : null,
-                text != null ? SettingTable.TOKEN : SettingTable.TOKEN_FILE,
-                SettingTable.TLS);
+                text != null ? SecuritySettingTable.TOKEN : SecuritySettingTable.TOKEN_FILE,
+                SecuritySettingTable.TLS);
         try {
             if (file != null) {
                 return Token.read(file);
             }
-            return text == null ? null : Token.check(new Secret(text), SettingTable.TOKEN.key());
+            return text == null ? null : Token.check(new Secret(text), SecuritySettingTable.TOKEN.key());
         } catch (StartException e) {
-            refuse(e.getMessage(), file != null ? SettingTable.TOKEN_FILE : SettingTable.TOKEN);
+            refuse(e.getMessage(), file != null ? SecuritySettingTable.TOKEN_FILE : SecuritySettingTable.TOKEN);
             throw e;
         }
     }
@@ -175,137 +175,140 @@ final class SettingsAssembler {
     }
 
     private @Nullable TlsSettings tls() {
-        rejectExposedSecret(SettingTable.TLS_KEYSTORE_PASSWORD, SettingTable.TLS_KEYSTORE_PASSWORD_FILE);
-        if (!required(SettingTable.TLS)) {
+        rejectExposedSecret(
+                SecuritySettingTable.TLS_KEYSTORE_PASSWORD, SecuritySettingTable.TLS_KEYSTORE_PASSWORD_FILE);
+        if (!required(SecuritySettingTable.TLS)) {
             for (Setting<?> setting : ONLY_WITH_TLS) {
                 refuse(
                         value(setting) == null ? null : setting.key() + " is set, but tls.enabled is false; set both",
                         setting,
-                        SettingTable.TLS);
+                        SecuritySettingTable.TLS);
             }
             return null;
         }
-        Path trust = value(SettingTable.TLS_TRUST);
+        Path trust = value(SecuritySettingTable.TLS_TRUST);
         refuse(
                 trust == null
                         ? "tls.enabled is true, but tls.trust is not set; set it to the trusted CA certificates"
                         : null,
-                SettingTable.TLS,
-                SettingTable.TLS_TRUST);
-        String secret = value(SettingTable.TLS_KEYSTORE_PASSWORD);
+                SecuritySettingTable.TLS,
+                SecuritySettingTable.TLS_TRUST);
+        String secret = value(SecuritySettingTable.TLS_KEYSTORE_PASSWORD);
         try {
             return new TlsSettings(
-                    value(SettingTable.TLS_CERTIFICATE),
-                    value(SettingTable.TLS_KEY),
-                    value(SettingTable.TLS_KEYSTORE),
-                    value(SettingTable.TLS_KEYSTORE_PASSWORD_FILE),
+                    value(SecuritySettingTable.TLS_CERTIFICATE),
+                    value(SecuritySettingTable.TLS_KEY),
+                    value(SecuritySettingTable.TLS_KEYSTORE),
+                    value(SecuritySettingTable.TLS_KEYSTORE_PASSWORD_FILE),
                     secret == null ? null : new Secret(secret),
                     Objects.requireNonNull(trust),
-                    required(SettingTable.TLS_CLIENT_CERTIFICATE).equals("required"));
+                    required(SecuritySettingTable.TLS_CLIENT_CERTIFICATE).equals("required"));
         } catch (IllegalArgumentException e) {
             refuse(
                     e.getMessage(),
-                    SettingTable.TLS_CERTIFICATE,
-                    SettingTable.TLS_KEY,
-                    SettingTable.TLS_KEYSTORE,
-                    SettingTable.TLS_KEYSTORE_PASSWORD_FILE);
+                    SecuritySettingTable.TLS_CERTIFICATE,
+                    SecuritySettingTable.TLS_KEY,
+                    SecuritySettingTable.TLS_KEYSTORE,
+                    SecuritySettingTable.TLS_KEYSTORE_PASSWORD_FILE);
             throw e;
         }
     }
 
     private void refuseLargeKeys() {
         refuse(
-                limitProblem(required(SettingTable.KEY_LIMIT), required(SettingTable.LOG_ENTRY_LIMIT)),
-                SettingTable.KEY_LIMIT,
-                SettingTable.LOG_ENTRY_LIMIT);
+                limitProblem(required(StorageSettingTable.KEY_LIMIT), required(StorageSettingTable.LOG_ENTRY_LIMIT)),
+                StorageSettingTable.KEY_LIMIT,
+                StorageSettingTable.LOG_ENTRY_LIMIT);
     }
 
     private @Nullable ClusterSettings cluster() {
-        List<Member> members = value(SettingTable.MEMBERS);
-        HostPort dns = value(SettingTable.MEMBERS_DNS);
-        Path file = value(SettingTable.MEMBERS_FILE);
+        List<Member> members = value(ClusterSettingTable.MEMBERS);
+        HostPort dns = value(ClusterSettingTable.MEMBERS_DNS);
+        Path file = value(ClusterSettingTable.MEMBERS_FILE);
         refuse(
                 members != null && dns != null ? "members and members.dns are mutually exclusive; keep one" : null,
-                SettingTable.MEMBERS,
-                SettingTable.MEMBERS_DNS);
+                ClusterSettingTable.MEMBERS,
+                ClusterSettingTable.MEMBERS_DNS);
         refuse(
                 file != null && (members != null || dns != null)
                         ? "members.file names the members, and so does " + (members != null ? "members" : "members.dns")
                                 + "; keep one"
                         : null,
-                SettingTable.MEMBERS_FILE,
-                members != null ? SettingTable.MEMBERS : SettingTable.MEMBERS_DNS);
+                ClusterSettingTable.MEMBERS_FILE,
+                members != null ? ClusterSettingTable.MEMBERS : ClusterSettingTable.MEMBERS_DNS);
         if (file != null) {
             try {
                 members = MembersFileReader.read(file);
             } catch (IllegalArgumentException e) {
-                refuse(e.getMessage(), SettingTable.MEMBERS_FILE);
+                refuse(e.getMessage(), ClusterSettingTable.MEMBERS_FILE);
             }
         }
-        long maxVoters = required(SettingTable.MEMBERS_VOTERS);
+        long maxVoters = required(ClusterSettingTable.MEMBERS_VOTERS);
         refuse(
                 maxVoters != ClusterSettings.ALL && maxVoters % 2 == 0
                         ? "members.voters is " + maxVoters + ", but an even number of voters adds no fault tolerance;"
                                 + " choose " + (maxVoters - 1) + " or " + (maxVoters + 1)
                         : null,
-                SettingTable.MEMBERS_VOTERS);
-        LostMajorityPolicy lostMajority = required(SettingTable.LOST_MAJORITY);
+                ClusterSettingTable.MEMBERS_VOTERS);
+        LostMajorityPolicy lostMajority = required(ClusterSettingTable.LOST_MAJORITY);
         refuse(
                 lostMajority == LostMajorityPolicy.START_EMPTY && maxVoters != ClusterSettings.ALL
                         ? "lost-majority is start-empty, but with dynamic membership (members.voters) a lost majority cannot be detected; remove one of the two settings"
                         : null,
-                SettingTable.LOST_MAJORITY,
-                SettingTable.MEMBERS_VOTERS);
+                ClusterSettingTable.LOST_MAJORITY,
+                ClusterSettingTable.MEMBERS_VOTERS);
         refuse(
-                lostMajority == LostMajorityPolicy.START_EMPTY && required(SettingTable.JOIN)
+                lostMajority == LostMajorityPolicy.START_EMPTY && required(ClusterSettingTable.JOIN)
                         ? "lost-majority is start-empty, but join is true: members that an operator adds are not in the initial member list; remove one of the two settings"
                         : null,
-                SettingTable.LOST_MAJORITY,
-                SettingTable.JOIN);
+                ClusterSettingTable.LOST_MAJORITY,
+                ClusterSettingTable.JOIN);
         if (members == null && dns == null) {
             refuse(
-                    value(SettingTable.MEMBER) == null ? null : "member is set, but members is not",
-                    SettingTable.MEMBER,
-                    SettingTable.MEMBERS);
+                    value(ClusterSettingTable.MEMBER) == null ? null : "member is set, but members is not",
+                    ClusterSettingTable.MEMBER,
+                    ClusterSettingTable.MEMBERS);
             return null;
         }
         try {
             MemberResolver topology =
-                    new MemberResolver(Dns.system(), ClusterSettings.memberOf(value(SettingTable.DIRECTORY)));
-            int voters = Math.toIntExact(required(SettingTable.MEMBERS_VOTERS));
-            long count = required(SettingTable.MEMBERS_COUNT);
+                    new MemberResolver(Dns.system(), ClusterSettings.memberOf(value(StorageSettingTable.DIRECTORY)));
+            int voters = Math.toIntExact(required(ClusterSettingTable.MEMBERS_VOTERS));
+            long count = required(ClusterSettingTable.MEMBERS_COUNT);
             boolean isDynamic = voters != ClusterSettings.ALL;
             List<Member> all = members != null
                     ? members
                     : isDynamic
                             ? topology.lookUpDynamic(Objects.requireNonNull(dns), count)
                             : topology.lookUp(Objects.requireNonNull(dns), count);
-            String named = value(SettingTable.MEMBER);
+            String named = value(ClusterSettingTable.MEMBER);
             Member unlisted = isDynamic && named != null ? MemberResolver.unlisted(all, named) : null;
             // Members that DNS does not list may still have disks, so a short list must not bootstrap a durable
             // cluster.
             boolean mayMissDisks =
-                    isDynamic && members == null && all.size() < count && value(SettingTable.DIRECTORY) != null;
+                    isDynamic && members == null && all.size() < count && value(StorageSettingTable.DIRECTORY) != null;
             boolean isLate = unlisted != null || mayMissDisks;
             return new ClusterSettings(
                     unlisted == null ? MemberResolver.self(all, named) : unlisted,
                     unlisted == null
                             ? all
                             : Stream.concat(all.stream(), Stream.of(unlisted)).toList(),
-                    isLate || required(SettingTable.JOIN),
+                    isLate || required(ClusterSettingTable.JOIN),
                     voters,
-                    required(SettingTable.MEMBERS_AWAY),
+                    required(ClusterSettingTable.MEMBERS_AWAY),
                     lostMajority);
         } catch (IllegalArgumentException e) {
-            refuse(e.getMessage(), memberListSetting(), SettingTable.MEMBER);
+            refuse(e.getMessage(), memberListSetting(), ClusterSettingTable.MEMBER);
             throw e;
         }
     }
 
     private Setting<?> memberListSetting() {
-        return value(SettingTable.MEMBERS_DNS) != null
-                ? SettingTable.MEMBERS_DNS
-                : value(SettingTable.MEMBERS_FILE) != null ? SettingTable.MEMBERS_FILE : SettingTable.MEMBERS;
+        return value(ClusterSettingTable.MEMBERS_DNS) != null
+                ? ClusterSettingTable.MEMBERS_DNS
+                : value(ClusterSettingTable.MEMBERS_FILE) != null
+                        ? ClusterSettingTable.MEMBERS_FILE
+                        : ClusterSettingTable.MEMBERS;
     }
 
     private MemberSettings member() {
@@ -315,13 +318,13 @@ final class SettingsAssembler {
                             ? null
                             : setting.key() + " is for clients, but servers is not set; remove it",
                     setting,
-                    SettingTable.SERVERS);
+                    ClusterSettingTable.SERVERS);
         }
         ClusterSettings cluster = cluster();
         refuse(
-                directoryProblem(required(SettingTable.DURABILITY), value(SettingTable.DIRECTORY)),
-                SettingTable.DURABILITY,
-                SettingTable.DIRECTORY);
+                directoryProblem(required(StorageSettingTable.DURABILITY), value(StorageSettingTable.DIRECTORY)),
+                StorageSettingTable.DURABILITY,
+                StorageSettingTable.DIRECTORY);
         refuseLargeKeys();
         TlsSettings tls = tls();
         refuse(
@@ -329,53 +332,54 @@ final class SettingsAssembler {
                         ? "tls.enabled is true, but a member needs a certificate: set tls.certificate and tls.key, or"
                                 + " tls.keystore"
                         : null,
-                SettingTable.TLS,
-                SettingTable.TLS_CERTIFICATE,
-                SettingTable.TLS_KEYSTORE);
-        Path access = value(SettingTable.ACCESS_FILE);
+                SecuritySettingTable.TLS,
+                SecuritySettingTable.TLS_CERTIFICATE,
+                SecuritySettingTable.TLS_KEYSTORE);
+        Path access = value(SecuritySettingTable.ACCESS_FILE);
         refuse(
                 access != null && tls == null
                         ? "access.file is set, but tls.enabled is false: clients cannot authenticate without TLS; set both"
                         : null,
-                SettingTable.ACCESS_FILE,
-                SettingTable.TLS);
+                SecuritySettingTable.ACCESS_FILE,
+                SecuritySettingTable.TLS);
         SecuritySettings.Limits limits = new SecuritySettings.Limits(
-                Math.toIntExact(required(SettingTable.CONNECTION_LIMIT)),
-                Math.toIntExact(required(SettingTable.ADDRESS_LIMIT)),
-                Math.toIntExact(required(SettingTable.CACHE_LIMIT)));
-        HostPort listen = value(SettingTable.LISTEN);
+                Math.toIntExact(required(SecuritySettingTable.CONNECTION_LIMIT)),
+                Math.toIntExact(required(SecuritySettingTable.ADDRESS_LIMIT)),
+                Math.toIntExact(required(SecuritySettingTable.CACHE_LIMIT)));
+        HostPort listen = value(ClusterSettingTable.LISTEN);
         return new MemberSettings(
-                required(SettingTable.CLUSTER_NAME),
-                required(SettingTable.DURABILITY),
-                value(SettingTable.DIRECTORY),
+                required(ClusterSettingTable.CLUSTER_NAME),
+                required(StorageSettingTable.DURABILITY),
+                value(StorageSettingTable.DIRECTORY),
                 listen == null ? null : InetSocketAddress.createUnresolved(listen.host(), listen.port()),
                 cluster,
-                required(SettingTable.READ_LEASE),
-                required(SettingTable.LINK_COMPRESSION),
-                new SecuritySettings(tls, required(SettingTable.PLAINTEXT).equals("allowed"), access, limits),
-                required(SettingTable.OPERATION_TIMEOUT),
+                required(ClusterSettingTable.READ_LEASE),
+                required(ClusterSettingTable.LINK_COMPRESSION),
+                new SecuritySettings(
+                        tls, required(SecuritySettingTable.PLAINTEXT).equals("allowed"), access, limits),
+                required(ClusterSettingTable.OPERATION_TIMEOUT),
                 new SnapshotTriggers(
-                        required(SettingTable.SNAPSHOT_ENTRIES),
-                        required(SettingTable.SNAPSHOT_BYTES),
-                        required(SettingTable.SNAPSHOT_INTERVAL),
+                        required(StorageSettingTable.SNAPSHOT_ENTRIES),
+                        required(StorageSettingTable.SNAPSHOT_BYTES),
+                        required(StorageSettingTable.SNAPSHOT_INTERVAL),
                         explicitTriggers()),
                 sizes(),
-                Math.toIntExact(required(SettingTable.FEATURE_LEVEL)));
+                Math.toIntExact(required(ClusterSettingTable.FEATURE_LEVEL)));
     }
 
     private Set<SnapshotTriggers.Trigger> explicitTriggers() {
         return Stream.of(SnapshotTriggers.Trigger.values())
                 .filter(trigger -> byKey.containsKey(
                         switch (trigger) {
-                            case ENTRIES -> SettingTable.SNAPSHOT_ENTRIES.key();
-                            case BYTES -> SettingTable.SNAPSHOT_BYTES.key();
-                            case INTERVAL -> SettingTable.SNAPSHOT_INTERVAL.key();
+                            case ENTRIES -> StorageSettingTable.SNAPSHOT_ENTRIES.key();
+                            case BYTES -> StorageSettingTable.SNAPSHOT_BYTES.key();
+                            case INTERVAL -> StorageSettingTable.SNAPSHOT_INTERVAL.key();
                         }))
                 .collect(Collectors.toSet());
     }
 
     private static @Nullable String directoryProblem(Durability durability, @Nullable Path directory) {
-        String word = SettingTable.DURABILITY.type().print(durability);
+        String word = StorageSettingTable.DURABILITY.type().print(durability);
         if (durability == Durability.MEMORY) {
             return directory == null
                     ? null
@@ -391,9 +395,9 @@ final class SettingsAssembler {
     private static @Nullable String limitProblem(long maxKeyBytes, long maxEntryBytes) {
         return maxKeyBytes <= maxEntryBytes / 2
                 ? null
-                : "limits.key is " + SettingTable.KEY_LIMIT.type().print(maxKeyBytes)
+                : "limits.key is " + StorageSettingTable.KEY_LIMIT.type().print(maxKeyBytes)
                         + ", more than half of limits.log-entry, which is "
-                        + SettingTable.LOG_ENTRY_LIMIT.type().print(maxEntryBytes)
+                        + StorageSettingTable.LOG_ENTRY_LIMIT.type().print(maxEntryBytes)
                         + ", and a log entry must hold more than a key; lower limits.key or raise"
                         + " limits.log-entry";
     }
@@ -401,27 +405,27 @@ final class SettingsAssembler {
     private CacheSettingsLayer layer(String cache) {
         return new CacheSettingsLayer(
                 cache,
-                set(cache, SettingTable.MAX_ENTRIES),
-                set(cache, SettingTable.MAX_BYTES),
-                set(cache, SettingTable.TIME_TO_LIVE),
-                set(cache, SettingTable.STATISTICS),
-                set(cache, SettingTable.MANAGEMENT),
-                set(cache, SettingTable.READ_LEVEL),
-                set(cache, SettingTable.NEAR_CACHE),
-                set(cache, SettingTable.NEAR_CACHE_MAX_ENTRIES),
-                set(cache, SettingTable.NEAR_CACHE_MAX_STALENESS),
-                set(cache, SettingTable.COMPRESSION),
-                set(cache, SettingTable.COMPRESSION_THRESHOLD),
-                set(cache, SettingTable.REFRESH_AFTER),
-                set(cache, SettingTable.MARSHALLER));
+                set(cache, CacheSettingTable.MAX_ENTRIES),
+                set(cache, CacheSettingTable.MAX_BYTES),
+                set(cache, CacheSettingTable.TIME_TO_LIVE),
+                set(cache, CacheSettingTable.STATISTICS),
+                set(cache, CacheSettingTable.MANAGEMENT),
+                set(cache, CacheSettingTable.READ_LEVEL),
+                set(cache, CacheSettingTable.NEAR_CACHE),
+                set(cache, CacheSettingTable.NEAR_CACHE_MAX_ENTRIES),
+                set(cache, CacheSettingTable.NEAR_CACHE_MAX_STALENESS),
+                set(cache, CacheSettingTable.COMPRESSION),
+                set(cache, CacheSettingTable.COMPRESSION_THRESHOLD),
+                set(cache, CacheSettingTable.REFRESH_AFTER),
+                set(cache, CacheSettingTable.MARSHALLER));
     }
 
     private void checkPartitioning(CacheSettingsLayer layer) {
-        RawValue raw = byKey.get(SettingTable.cacheKey(layer.pattern(), SettingTable.PARTITIONED));
+        RawValue raw = byKey.get(SettingTable.cacheKey(layer.pattern(), CacheSettingTable.PARTITIONED));
         if (raw != null
                 && layer.isForOneCache()
                 && PartitioningResolver.isHomeOnly(layer.pattern())
-                && Objects.equals(SettingTable.PARTITIONED.parse(raw), true)) {
+                && Objects.equals(CacheSettingTable.PARTITIONED.parse(raw), true)) {
             throw new ConfigurationException(
                     raw.key() + " (" + raw.origin() + ") is not allowed: " + PartitioningResolver.HOME_ONLY);
         }
@@ -431,19 +435,19 @@ final class SettingsAssembler {
         CacheSettingsLayer set = layer(SettingTable.DEFAULT_CACHE);
         return new CacheSettingsLayer(
                 SettingTable.DEFAULT_CACHE,
-                or(set.maxEntries(), SettingTable.MAX_ENTRIES),
-                or(set.maxBytes(), SettingTable.MAX_BYTES),
-                or(set.timeToLive(), SettingTable.TIME_TO_LIVE),
-                or(set.statistics(), SettingTable.STATISTICS),
-                or(set.management(), SettingTable.MANAGEMENT),
-                or(set.readLevel(), SettingTable.READ_LEVEL),
-                or(set.nearCache(), SettingTable.NEAR_CACHE),
-                or(set.nearCacheMaxEntries(), SettingTable.NEAR_CACHE_MAX_ENTRIES),
-                or(set.nearCacheMaxStaleness(), SettingTable.NEAR_CACHE_MAX_STALENESS),
-                or(set.compression(), SettingTable.COMPRESSION),
-                or(set.compressionThreshold(), SettingTable.COMPRESSION_THRESHOLD),
-                or(set.refreshAfter(), SettingTable.REFRESH_AFTER),
-                or(set.marshaller(), SettingTable.MARSHALLER));
+                or(set.maxEntries(), CacheSettingTable.MAX_ENTRIES),
+                or(set.maxBytes(), CacheSettingTable.MAX_BYTES),
+                or(set.timeToLive(), CacheSettingTable.TIME_TO_LIVE),
+                or(set.statistics(), CacheSettingTable.STATISTICS),
+                or(set.management(), CacheSettingTable.MANAGEMENT),
+                or(set.readLevel(), CacheSettingTable.READ_LEVEL),
+                or(set.nearCache(), CacheSettingTable.NEAR_CACHE),
+                or(set.nearCacheMaxEntries(), CacheSettingTable.NEAR_CACHE_MAX_ENTRIES),
+                or(set.nearCacheMaxStaleness(), CacheSettingTable.NEAR_CACHE_MAX_STALENESS),
+                or(set.compression(), CacheSettingTable.COMPRESSION),
+                or(set.compressionThreshold(), CacheSettingTable.COMPRESSION_THRESHOLD),
+                or(set.refreshAfter(), CacheSettingTable.REFRESH_AFTER),
+                or(set.marshaller(), CacheSettingTable.MARSHALLER));
     }
 
     private List<EffectiveSetting> effective(List<String> caches) {

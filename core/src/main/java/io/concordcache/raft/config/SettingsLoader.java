@@ -152,7 +152,7 @@ public final class SettingsLoader {
             case FILE -> all.addAll(ConfigFile.read(target.pathIn(fileSystem), fileSystem));
             case JAR -> all.addAll(ConfigFile.readJar(target.location()));
             case CLASSPATH -> all.addAll(ConfigFile.read(target.location(), loader));
-            case SERVERS -> all.add(new RawValue(SettingTable.SERVERS.key(), target.location(), Origin.QUERY));
+            case SERVERS -> all.add(new RawValue(ClusterSettingTable.SERVERS.key(), target.location(), Origin.QUERY));
         }
         all.addAll(target.query());
         all.addAll(fromEnvironment());

@@ -17,7 +17,7 @@ class SettingTest {
     @Test
     void anErrorReportsKeyValueOriginRangeAndSyntax() {
         RawValue raw = new RawValue("operation-timeout", "5 parsecs", HERE);
-        assertThatThrownBy(() -> SettingTable.OPERATION_TIMEOUT.parse(raw))
+        assertThatThrownBy(() -> ClusterSettingTable.OPERATION_TIMEOUT.parse(raw))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessage("operation-timeout = '5 parsecs' (concord.yaml:7) is not a duration;"
                         + " allowed: 100ms to 1d; write 250ms, 30s, 5m, 2h, 1d or PT1M30S");
