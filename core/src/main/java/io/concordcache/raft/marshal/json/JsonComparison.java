@@ -2,13 +2,13 @@ package io.concordcache.raft.marshal.json;
 
 import io.concordcache.raft.marshal.ImmutableTypes;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
+import io.concordcache.raft.marshal.inspect.GraphComparison;
 import io.concordcache.raft.marshal.inspect.IterationOrder;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import io.concordcache.raft.marshal.key.KeyComparison;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collection;
@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a part of a value that a JSON round trip changed, such as a subclass read as its base class, an {@code Object}
- * field read as a map, or a truncated time. Each instance handles one comparison.
+ * field read as a map, or a truncated time. The finding describes the change.
  */
-final class JsonComparison {
+final class JsonComparison extends GraphComparison<String> {
     /** Maps each copy to the original that it matches or is being compared with. */
     private final IdentityHashMap<Object, Object> visited = new IdentityHashMap<>();
 
@@ -52,28 +52,39 @@ final class JsonComparison {
      * ignore.
      */
     static @Nullable String firstDifference(Object original, @Nullable Object copy) {
-        return new JsonComparison().compare(original, copy);
+        JsonComparison comparison = new JsonComparison();
+        return comparison.compare(original, copy) == Result.DIFFERENT
+                ? Objects.requireNonNullElse(comparison.finding, "a collection would be read with another size")
+                : null;
     }
 
-    private @Nullable String compare(@Nullable Object original, @Nullable Object copy) {
+    private Result differs(String how) {
+        finding = how;
+        return Result.DIFFERENT;
+    }
+
+    @Override
+    protected Result compare(@Nullable Object original, @Nullable Object copy) {
         if (original == null) {
-            return copy == null || Optional.empty().equals(copy) ? null : "null would be read as a default value";
+            return copy == null || Optional.empty().equals(copy)
+                    ? Result.EQUAL
+                    : differs("null would be read as a default value");
         } else if (copy == null) {
-            return "a " + original.getClass().getName() + " would be read as null";
+            return differs("a " + original.getClass().getName() + " would be read as null");
         } else if (kindOf(original) != kindOf(copy) || hasComparator(original) != hasComparator(copy)) {
-            return "a " + original.getClass().getName() + (hasComparator(original) ? " with a comparator" : "")
-                    + " would be read as " + copy.getClass().getName();
+            return differs("a " + original.getClass().getName() + (hasComparator(original) ? " with a comparator" : "")
+                    + " would be read as " + copy.getClass().getName());
         } else if (original instanceof Properties properties && losesDefaults(properties, copy)) {
-            return "Properties would be read without their defaults";
+            return differs("Properties would be read without their defaults");
         } else if (original instanceof Collection<?> elements && copy instanceof Collection<?> copies) {
-            String difference = compareCollections(elements, copies);
-            return difference != null ? difference : compareAddedFields(original, copy);
+            Result result = compareCollections(elements, copies);
+            return result == Result.DIFFERENT ? result : compareAddedFields(original, copy);
         } else if (original instanceof Object[] elements && copy instanceof Object[] copies) {
             return compareCollections(Arrays.asList(elements), Arrays.asList(copies));
         } else if (original instanceof Map<?, ?> map && copy instanceof Map<?, ?> copies) {
-            String difference = compareLookups(map.keySet(), map::containsKey, copies::containsKey);
-            difference = difference != null ? difference : compareMaps(withoutIgnored(map), withoutIgnored(copies));
-            return difference != null ? difference : compareAddedFields(original, copy);
+            Result result = compareLookups(map.keySet(), map::containsKey, copies::containsKey);
+            result = result == Result.DIFFERENT ? result : compareMaps(withoutIgnored(map), withoutIgnored(copies));
+            return result == Result.DIFFERENT ? result : compareAddedFields(original, copy);
         } else if (original instanceof Optional<?> optional && copy instanceof Optional<?> other) {
             return compare(optional.orElse(null), other.orElse(null));
         } else if (original instanceof AtomicReference<?> reference && copy instanceof AtomicReference<?> other) {
@@ -81,18 +92,20 @@ final class JsonComparison {
         } else if (original instanceof Map.Entry<?, ?> entry
                 && copy instanceof Map.Entry<?, ?> other
                 && JdkClassAllowList.isJdk(original.getClass())) {
-            String difference = compare(entry.getKey(), other.getKey());
-            return difference != null ? difference : compare(entry.getValue(), other.getValue());
+            Result result = compare(entry.getKey(), other.getKey());
+            return result == Result.DIFFERENT ? result : compare(entry.getValue(), other.getValue());
         } else if (original.getClass().isArray()) {
-            return Objects.deepEquals(original, copy) ? null : "an array would be read with other elements";
+            return Objects.deepEquals(original, copy)
+                    ? Result.EQUAL
+                    : differs("an array would be read with other elements");
         } else if (original instanceof Calendar calendar && copy instanceof Calendar other) {
             return calendar.compareTo(other) == 0 && calendar.getTimeZone().hasSameRules(other.getTimeZone())
-                    ? null
-                    : "a Calendar would be read with another time or zone";
+                    ? Result.EQUAL
+                    : differs("a Calendar would be read with another time or zone");
         } else if (ImmutableTypes.isLeaf(original) || original instanceof Date) {
             return textOf(original).equals(textOf(copy))
-                    ? null
-                    : "a " + original.getClass().getName() + " would be read as another value";
+                    ? Result.EQUAL
+                    : differs("a " + original.getClass().getName() + " would be read as another value");
         }
         return compareFields(original, copy);
     }
@@ -114,8 +127,7 @@ final class JsonComparison {
     }
 
     /** Tests the behaviour and not the class, because a view hides the class of a case-insensitive or identity map. */
-    private static @Nullable String compareLookups(
-            Collection<?> keys, Predicate<Object> inOriginal, Predicate<Object> inCopy) {
+    private Result compareLookups(Collection<?> keys, Predicate<Object> inOriginal, Predicate<Object> inCopy) {
         for (Object key : keys) {
             if (key instanceof String text && inCopy.test(text)) {
                 for (String probe : List.of(
@@ -123,12 +135,13 @@ final class JsonComparison {
                         text.toUpperCase(Locale.ROOT),
                         String.valueOf(text.toCharArray()))) {
                     if (inOriginal.test(probe) != inCopy.test(probe)) {
-                        return "a set or map that ignores case or compares identity would be read as an ordinary one";
+                        return differs(
+                                "a set or map that ignores case or compares identity would be read as an ordinary one");
                     }
                 }
             }
         }
-        return null;
+        return Result.EQUAL;
     }
 
     private static boolean hasComparator(Object object) {
@@ -138,9 +151,9 @@ final class JsonComparison {
     }
 
     @SuppressWarnings("ReferenceEquality") // identity is intended
-    private @Nullable String compareFields(Object original, Object copy) {
+    private Result compareFields(Object original, Object copy) {
         if (JdkClassAllowList.isJdk(original.getClass()) || visited.put(copy, original) == original) {
-            return null;
+            return Result.EQUAL;
         }
         Set<String> ignored = ignoredByHolder;
         try {
@@ -148,21 +161,21 @@ final class JsonComparison {
                 if (Collections.disjoint(ignored, each.names())) {
                     Field field = each.field();
                     ignoredByHolder = each.ignoredWithin();
-                    String difference = compare(FieldLayout.get(field, original), FieldLayout.get(field, copy));
-                    if (difference != null) {
+                    Result result = compare(FieldLayout.get(field, original), FieldLayout.get(field, copy));
+                    if (result == Result.DIFFERENT) {
                         visited.remove(copy);
-                        return difference + " (in " + field.getName() + ")";
+                        return differs(finding + " (in " + field.getName() + ")");
                     }
                 }
             }
-            return null;
+            return Result.EQUAL;
         } finally {
             ignoredByHolder = ignored;
         }
     }
 
     /** Jackson writes only the elements of a collection, but a subclass of {@code ArrayList} or the like may add state. */
-    private @Nullable String compareAddedFields(Object original, Object copy) {
+    private Result compareAddedFields(Object original, Object copy) {
         Class<?> type = original.getClass();
         Class<?> base = type;
         while (!JdkClassAllowList.isJdk(base)) {
@@ -172,24 +185,26 @@ final class JsonComparison {
                 || base == Object.class
                 || Modifier.isAbstract(base.getModifiers())
                 || JsonField.of(type).isEmpty()) {
-            return null;
+            return Result.EQUAL;
         }
         return type == copy.getClass()
                 ? compareFields(original, copy)
-                : "a " + type.getName() + " would be read as " + copy.getClass().getName() + ", without its fields";
+                : differs("a " + type.getName() + " would be read as "
+                        + copy.getClass().getName() + ", without its fields");
     }
 
-    private @Nullable String compareCollections(Collection<?> elements, Collection<?> copies) {
+    private Result compareCollections(Collection<?> elements, Collection<?> copies) {
         if (elements.size() != copies.size()) {
-            return elements.size() + " elements would be read as " + copies.size();
+            return differs(elements.size() + " elements would be read as " + copies.size());
         }
         if (elements instanceof PriorityQueue && copies instanceof Deque) {
-            return "a priority queue would be read as " + copies.getClass().getName();
+            return differs(
+                    "a priority queue would be read as " + copies.getClass().getName());
         }
-        String difference =
-                elements instanceof Set ? compareLookups(elements, elements::contains, copies::contains) : null;
-        if (difference != null) {
-            return difference;
+        Result result =
+                elements instanceof Set ? compareLookups(elements, elements::contains, copies::contains) : Result.EQUAL;
+        if (result == Result.DIFFERENT) {
+            return result;
         }
         boolean isOrdered = !(copies instanceof Set)
                 || copies instanceof LinkedHashSet
@@ -198,59 +213,34 @@ final class JsonComparison {
         return isOrdered ? compareInOrder(elements, copies) : compareUnordered(elements, copies);
     }
 
-    private @Nullable String compareInOrder(Collection<?> elements, Collection<?> copies) {
-        Iterator<?> each = elements.iterator();
-        for (Iterator<?> copy = copies.iterator(); copy.hasNext() && each.hasNext(); ) {
-            String difference = compare(each.next(), copy.next());
-            if (difference != null) {
-                return difference;
-            }
-        }
-        return null;
-    }
-
     /** Pairs each element with an equal copy or, if it has no {@code equals}, with a copy that has the same fields. */
-    private @Nullable String compareUnordered(Collection<?> elements, Collection<?> copies) {
+    private Result compareUnordered(Collection<?> elements, Collection<?> copies) {
         Map<@Nullable Object, @Nullable Object> copyOf = new HashMap<>();
-        Map<Integer, List<Object>> withoutEquals = new HashMap<>();
+        Candidates withoutEquals = new Candidates();
         for (Object copy : copies) {
             copyOf.put(copy, copy);
             if (copy != null && KeyComparison.comparesIdentity(kindOf(copy))) {
-                withoutEquals
-                        .computeIfAbsent(shallowHash(copy), hash -> new ArrayList<>())
-                        .add(copy);
+                withoutEquals.add(copy);
             }
         }
         for (Object element : elements) {
-            String difference = null;
             if (copyOf.containsKey(element)) {
-                difference = compare(element, copyOf.get(element));
-            } else if (element == null
-                    || !removeMatch(element, withoutEquals.getOrDefault(shallowHash(element), new ArrayList<>()))) {
-                difference = "a " + kindOf(element).getName() + " in a set or among the keys of a map would be read as"
-                        + " an unequal object";
-            }
-            if (difference != null) {
-                return difference;
+                if (compare(element, copyOf.get(element)) == Result.DIFFERENT) {
+                    return Result.DIFFERENT;
+                }
+            } else if (element == null || removeMatch(element, withoutEquals.like(element)) == Result.DIFFERENT) {
+                return differs("a " + kindOf(element).getName()
+                        + " in a set or among the keys of a map would be read as" + " an unequal object");
             }
         }
-        return null;
-    }
-
-    private boolean removeMatch(Object element, List<Object> copies) {
-        for (int i = copies.size() - 1; i >= 0; i--) {
-            if (compare(element, copies.get(i)) == null) {
-                copies.remove(i);
-                return true;
-            }
-        }
-        return false;
+        return Result.EQUAL;
     }
 
     /** Hashes the compared strings, numbers and other immutable values that an object holds directly. */
-    private int shallowHash(Object element) {
+    @Override
+    protected int shallowHash(@Nullable Object element) {
         int hash = 0;
-        if (!element.getClass().isArray() && !JdkClassAllowList.isJdk(element.getClass())) {
+        if (element != null && !element.getClass().isArray() && !JdkClassAllowList.isJdk(element.getClass())) {
             for (JsonField each : JsonField.of(element.getClass())) {
                 Object value = FieldLayout.get(each.field(), element);
                 if (value != null
@@ -281,20 +271,20 @@ final class JsonComparison {
         return rest;
     }
 
-    private @Nullable String compareMaps(Map<?, ?> map, Map<?, ?> copies) {
-        String difference = map.size() == copies.size()
+    private Result compareMaps(Map<?, ?> map, Map<?, ?> copies) {
+        Result result = map.size() == copies.size()
                 ? compareUnordered(map.keySet(), copies.keySet())
-                : map.size() + " entries of a map would be read as " + copies.size();
-        if (difference == null
+                : differs(map.size() + " entries of a map would be read as " + copies.size());
+        if (result != Result.DIFFERENT
                 && IterationOrder.isDefined(map.keySet())
-                && compareInOrder(map.keySet(), copies.keySet()) != null) {
-            return "a " + map.getClass().getName() + " would be read in another order";
+                && compareInOrder(map.keySet(), copies.keySet()) == Result.DIFFERENT) {
+            return differs("a " + map.getClass().getName() + " would be read in another order");
         }
         for (Iterator<? extends Map.Entry<?, ?>> each = map.entrySet().iterator();
-                difference == null && each.hasNext(); ) {
+                result != Result.DIFFERENT && each.hasNext(); ) {
             Map.Entry<?, ?> entry = each.next();
-            difference = compare(entry.getValue(), copies.get(entry.getKey()));
+            result = compare(entry.getValue(), copies.get(entry.getKey()));
         }
-        return difference;
+        return result;
     }
 }

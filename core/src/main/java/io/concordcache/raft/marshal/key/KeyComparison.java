@@ -5,6 +5,7 @@ import io.concordcache.raft.marshal.ImmutableTypes;
 import io.concordcache.raft.marshal.StableKeyTypes;
 import io.concordcache.raft.marshal.copy.FieldCopier;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
+import io.concordcache.raft.marshal.inspect.GraphComparison;
 import io.concordcache.raft.marshal.inspect.HibernateObjects;
 import io.concordcache.raft.marshal.inspect.IterationOrder;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
@@ -26,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines why a key is not equal to its stored copy: either a part lost state, or a part merely uses identity
- * equality, as arrays and classes without {@code equals} do. Such parts are compared by content. Each instance handles
- * one key.
+ * equality, as arrays and classes without {@code equals} do. Such parts are compared by content. The finding is the
+ * innermost application object that differs.
  */
-public final class KeyComparison {
+public final class KeyComparison extends GraphComparison<Object> {
     private static final int MAX_STEPS = GraphLimits.REFERENCES;
 
     private static final ClassValue<Boolean> COMPARES_IDENTITY = new ClassValue<>() {
@@ -43,17 +44,6 @@ public final class KeyComparison {
         }
     };
 
-    /** Ordered from best to worst. */
-    private enum Result {
-        EQUAL,
-        SAME_CONTENT,
-        DIFFERENT;
-
-        Result and(Result other) {
-            return compareTo(other) >= 0 ? this : other;
-        }
-    }
-
     private final boolean holdsUrl;
     private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
 
@@ -61,9 +51,6 @@ public final class KeyComparison {
     private final IdentityHashMap<Object, Object> matched = new IdentityHashMap<>();
 
     private int steps;
-
-    /** The innermost application object that differs. */
-    private @Nullable Object culprit;
 
     private KeyComparison(boolean holdsUrl) {
         this.holdsUrl = holdsUrl;
@@ -78,7 +65,7 @@ public final class KeyComparison {
         KeyComparison comparison = new KeyComparison(holdsUrl);
         try {
             return comparison.compare(key, copy) == Result.DIFFERENT
-                    ? Objects.requireNonNullElse(comparison.culprit, key)
+                    ? Objects.requireNonNullElse(comparison.finding, key)
                     : null;
         } catch (RuntimeException | StackOverflowError e) {
             return key; // an application collection cannot be iterated
@@ -100,7 +87,8 @@ public final class KeyComparison {
     }
 
     @SuppressWarnings("ReferenceEquality") // identity is intended
-    private Result compare(@Nullable Object part, @Nullable Object copy) {
+    @Override
+    protected Result compare(@Nullable Object part, @Nullable Object copy) {
         if (part == null || copy == null || ++steps > MAX_STEPS) {
             return part == null && copy == null ? Result.EQUAL : Result.DIFFERENT;
         }
@@ -123,8 +111,8 @@ public final class KeyComparison {
         if (result == Result.SAME_CONTENT) {
             matched.put(part, copy);
         }
-        if (result == Result.DIFFERENT && culprit == null && !isJdkOrArray(part)) {
-            culprit = part;
+        if (result == Result.DIFFERENT && finding == null && !isJdkOrArray(part)) {
+            finding = part;
         }
         return result;
     }
@@ -303,26 +291,17 @@ public final class KeyComparison {
         return part instanceof Optional<?> optional ? Arrays.asList(optional.orElse(null), null) : null;
     }
 
-    private Result compareInOrder(List<@Nullable Object> elements, List<@Nullable Object> copies) {
-        Result result = elements.size() == copies.size() ? Result.EQUAL : Result.DIFFERENT;
-        for (int i = 0; result != Result.DIFFERENT && i < elements.size(); i++) {
-            result = result.and(compare(elements.get(i), copies.get(i)));
-        }
-        return result;
-    }
-
     private Result compareUnordered(List<@Nullable Object> elements, List<@Nullable Object> copies) {
-        Map<Integer, List<@Nullable Object>> byHash = new HashMap<>();
-        copies.forEach(copy -> byHash.computeIfAbsent(shallowHash(copy), hash -> new ArrayList<>())
-                .add(copy));
+        Candidates candidates = new Candidates();
+        copies.forEach(candidates::add);
         Result result = elements.size() == copies.size() ? Result.EQUAL : Result.DIFFERENT;
         for (int i = 0; result != Result.DIFFERENT && i < elements.size(); i++) {
             Object element = elements.get(i);
-            List<@Nullable Object> likely = byHash.getOrDefault(shallowHash(element), new ArrayList<>());
-            Object culpritBefore = culprit;
+            List<@Nullable Object> likely = candidates.like(element);
+            Object findingBefore = finding;
             Result match = removeMatch(element, likely);
             if (match == Result.DIFFERENT) {
-                culprit = culpritBefore;
+                finding = findingBefore;
                 match = removeMatch(element, new ArrayList<>(copies)); // a hook may have changed the fields
             }
             result = result.and(match);
@@ -330,21 +309,9 @@ public final class KeyComparison {
         return result;
     }
 
-    private Result removeMatch(@Nullable Object element, List<@Nullable Object> copies) {
-        Object culpritBefore = culprit;
-        for (int i = copies.size() - 1; i >= 0; i--) {
-            culprit = culpritBefore;
-            Result match = compare(element, copies.get(i));
-            if (match != Result.DIFFERENT) {
-                copies.remove(i);
-                return match;
-            }
-        }
-        return Result.DIFFERENT;
-    }
-
     /** Hashes the strings and numbers that an object holds directly. Runs no application code. */
-    private static int shallowHash(@Nullable Object part) {
+    @Override
+    protected int shallowHash(@Nullable Object part) {
         Object loaded = part != null && HibernateObjects.isLazy(part) ? HibernateObjects.loadedEntity(part) : part;
         if (loaded == null || isJdkOrArray(loaded)) {
             return loaded instanceof Map.Entry<?, ?> entry ? shallowHash(entry.getKey()) : leafHash(loaded);
