@@ -315,18 +315,19 @@ class ClusterIT {
             TextCache.create(leader);
             Object components = field(leader.stateMachine(), "components").get(leader.stateMachine());
             MemberLog log = (MemberLog) field(components, "log").get(components);
+            Object flushes = field(log, "flushes").get(log);
             Object syncer = field(log, "syncer").get(log);
             field(log, "syncer").set(log, null);
             for (int round = 0; round < 5; round++) { // a pending fsync may commit the first one
                 long next = log.getNextIndex();
-                field(log, "flushed").set(log, next - 2);
+                field(flushes, "flushed").set(flushes, next - 2);
 
                 var write = leader.submit(new Command.Tick());
                 await().until(() -> leader.stateMachine()
                         .followers()
                         .running()
                         .allMatch(appender -> appender.getFollower().getMatchIndex() >= next));
-                field(log, "flushed").set(log, log.getNextIndex() - 1);
+                field(flushes, "flushed").set(flushes, log.getNextIndex() - 1);
 
                 assertThat(write.get().get(0).held()).isTrue();
             }

@@ -8,10 +8,8 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -76,14 +74,11 @@ public final class MemberLog implements RaftLog {
         void failed(IOException cause, @Nullable LogEntryProto entry);
     }
 
-    private record Waiter(long index, CompletableFuture<Long> written) {}
-
     private final SegmentedRaftLogMetrics metrics;
     private final RaftStorage storage;
     /** Null for a log without files. */
     private final @Nullable Path directory;
 
-    private final boolean isForced;
     private final @Nullable LogSyncer syncer;
     private final @Nullable SyncedIndexFile syncedIndex;
     private final RetainedFiles retained;
@@ -97,19 +92,13 @@ public final class MemberLog implements RaftLog {
     private final LogRetention retention;
     private final CommitIndexTracker commits = new CommitIndexTracker(this::getTermIndex);
 
-    private final Queue<Waiter> waiters = new ArrayDeque<>();
+    private final FlushTracker flushes;
 
     private volatile @Nullable TermIndex last;
-    private volatile long flushed = NONE;
     /** The last index of the leader's snapshot that replaced the log. */
     private volatile long installed = NONE;
     /** As {@link #installed}, or the last index of the snapshot with which the log was opened. */
     private volatile long replaced = NONE;
-    /** The last index that the running fsync covers. */
-    private volatile long covered = NONE;
-
-    /** Entries up to this index count as written only after their fsync; see {@link #requireSync}. */
-    private final AtomicLong mustSync = new AtomicLong(NONE);
 
     /** The highest index that Ratis has asked to purge. */
     private final AtomicLong purgeRequested = new AtomicLong(NONE);
@@ -138,7 +127,8 @@ public final class MemberLog implements RaftLog {
         this.metrics = new SegmentedRaftLogMetrics(member);
         this.storage = storage;
         this.listener = listener;
-        this.isForced = durability == Durability.FSYNC;
+        boolean isForced = durability == Durability.FSYNC;
+        this.flushes = new FlushTracker(isForced);
         this.directory = durability == Durability.MEMORY
                 ? null
                 : storage.getStorageDir().getCurrentDir().toPath();
@@ -165,9 +155,9 @@ public final class MemberLog implements RaftLog {
             last = TermIndex.valueOf(entry);
         });
         TermIndex end = last;
-        flushed = Math.max(snapshotIndex, end == null ? NONE : end.getIndex());
+        flushes.advanceTo(Math.max(snapshotIndex, end == null ? NONE : end.getIndex()));
         if (syncedIndex != null) {
-            syncedIndex.open(flushed);
+            syncedIndex.open(flushes.index());
         }
         if (end != null && end.getIndex() < snapshotIndex) {
             var unused = onSnapshotInstalled(snapshotIndex);
@@ -307,7 +297,7 @@ public final class MemberLog implements RaftLog {
 
     @Override
     public long getFlushIndex() {
-        return flushed;
+        return flushes.index();
     }
 
     @Override
@@ -357,7 +347,7 @@ public final class MemberLog implements RaftLog {
     /** Returns whether Ratis' updater must be woken; see {@link CommitIndexTracker#update}. */
     @Override
     public boolean updateCommitIndex(long majority, long term, boolean isLeader) {
-        return commits.update(Math.min(majority, flushed), term, isLeader);
+        return commits.update(Math.min(majority, flushes.index()), term, isLeader);
     }
 
     /**
@@ -381,7 +371,7 @@ public final class MemberLog implements RaftLog {
      * @return whether entries remain that Ratis must commit
      */
     public boolean commit(long majority, long term) {
-        return commits.commitReplicated(Math.min(majority, flushed), term);
+        return commits.commitReplicated(Math.min(majority, flushes.index()), term);
     }
 
     /** Records that Ratis' updater has processed this index. A log without files purges the segments up to it. */
@@ -422,8 +412,8 @@ public final class MemberLog implements RaftLog {
      * before it is appended. Does nothing for a log without files.
      */
     public void requireSync(long index) {
-        if (syncer != null && !isForced) {
-            mustSync.accumulateAndGet(index, Math::max);
+        if (syncer != null) {
+            flushes.requireSync(index);
         }
     }
 
@@ -493,7 +483,7 @@ public final class MemberLog implements RaftLog {
     }
 
     private CompletableFuture<Long> awaitFlush(long index) {
-        if (index <= flushed) {
+        if (index <= flushes.index()) {
             return CompletableFuture.completedFuture(index);
         }
         writing.lock();
@@ -502,12 +492,7 @@ public final class MemberLog implements RaftLog {
             if (cause != null) {
                 return CompletableFuture.failedFuture(cause);
             }
-            if (index <= flushed) {
-                return CompletableFuture.completedFuture(index);
-            }
-            CompletableFuture<Long> written = new CompletableFuture<>();
-            waiters.add(new Waiter(index, written));
-            return written;
+            return flushes.await(index);
         } finally {
             writing.unlock();
         }
@@ -530,7 +515,7 @@ public final class MemberLog implements RaftLog {
         }
         timed.stop();
         metrics.onRaftLogAppendEntry();
-        if (syncer != null && entry.getIndex() <= mustSync.get()) {
+        if (syncer != null && flushes.isSyncRequired(entry.getIndex())) {
             syncer.scheduleAwaitedSync();
         } else if (syncer != null) {
             syncer.scheduleSync();
@@ -545,9 +530,7 @@ public final class MemberLog implements RaftLog {
         commits.added(entry);
         to.added(entry.getTerm(), size);
         last = TermIndex.valueOf(entry);
-        if (!isForced && entry.getIndex() > mustSync.get() && flushed >= entry.getIndex() - 1) {
-            flushed = entry.getIndex();
-        }
+        flushes.written(entry.getIndex());
     }
 
     /**
@@ -560,7 +543,7 @@ public final class MemberLog implements RaftLog {
         }
         failure = cause;
         listener.failed(cause, entry);
-        failWaiters(NONE, cause);
+        flushes.failWaiters(NONE, cause);
     }
 
     private void failNow(IOException cause) {
@@ -570,13 +553,6 @@ public final class MemberLog implements RaftLog {
         } finally {
             writing.unlock();
         }
-    }
-
-    private void failWaiters(long from, IOException why) {
-        List<Waiter> ended =
-                waiters.stream().filter(waiter -> waiter.index >= from).toList();
-        waiters.removeAll(ended);
-        ended.forEach(waiter -> waiter.written.completeExceptionally(why));
     }
 
     // Truncating and purging
@@ -600,15 +576,15 @@ public final class MemberLog implements RaftLog {
         try {
             checkOpen();
             // Their leader must not count this member towards a quorum: it no longer has them.
-            failWaiters(index, new IOException("the entry was overwritten by a newer leader"));
+            flushes.failWaiters(index, new IOException("the entry was overwritten by a newer leader"));
             files.releaseFile();
-            covered = Math.min(covered, index - 1);
+            flushes.truncating(index);
             if (syncedIndex != null) {
                 syncedIndex.lowerTo(index - 1);
             }
             last = files.truncate(index);
             commits.removedFrom(index);
-            flushed = Math.min(flushed, index - 1);
+            flushes.truncated(index);
         } catch (IOException e) {
             fail(e, null);
             throw e;
@@ -672,7 +648,7 @@ public final class MemberLog implements RaftLog {
         try {
             listener.snapshotInstalled();
             files.endUpTo(index);
-            flushed = Math.max(flushed, index);
+            flushes.advanceTo(index);
             installed = index; // before the commit index advances
             replaced = index;
             updateSnapshotIndex(index);
@@ -696,7 +672,7 @@ public final class MemberLog implements RaftLog {
             timed = metrics.getSyncTimer().time();
             writing.lock();
             try {
-                covered = getNextIndex() - 1;
+                flushes.beginSync(getNextIndex() - 1);
                 return files.beginSync();
             } finally {
                 writing.unlock();
@@ -705,7 +681,7 @@ public final class MemberLog implements RaftLog {
 
         @Override
         public boolean hasWaiters() {
-            return flushed < covered;
+            return flushes.index() < flushes.covered();
         }
 
         private void syncNames(Path in) throws IOException {
@@ -722,27 +698,24 @@ public final class MemberLog implements RaftLog {
         public void done() throws IOException {
             if (directory != null && syncedIndex != null) {
                 syncNames(directory);
-                syncedIndex.record(() -> covered);
+                syncedIndex.record(flushes::covered);
             }
             if (timed != null) {
                 timed.stop();
             }
             metrics.onRaftLogFlush();
-            List<Waiter> served = new ArrayList<>();
+            List<FlushTracker.Waiter> served;
             writing.lock();
             try {
                 long written = getNextIndex() - 1;
-                if (!isForced && flushed >= written) {
+                if (!flushes.dependsOnSync(written)) {
                     return;
                 }
-                flushed = Math.max(flushed, isForced || covered < mustSync.get() ? covered : written);
-                for (Waiter next = waiters.peek(); next != null && next.index <= flushed; next = waiters.peek()) {
-                    served.add(waiters.remove());
-                }
+                served = flushes.synced(written);
             } finally {
                 writing.unlock();
             }
-            served.forEach(waiter -> waiter.written.complete(waiter.index));
+            served.forEach(FlushTracker.Waiter::complete);
             listener.synced();
         }
 
