@@ -628,7 +628,8 @@ function condition(health, members, full) {
     return other;
   }
   const warning = full[0].toUpperCase() + full.slice(1) + '.';
-  return !other || other.startsWith('the store is full') ? warning : warning + ' ' + other;
+  const rest = other.replace(full, '').replace(/^; |; $/, ''); // the health may repeat the warning
+  return rest ? warning + ' ' + rest : warning;
 }
 
 async function look() {

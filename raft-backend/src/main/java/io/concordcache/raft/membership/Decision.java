@@ -14,8 +14,13 @@ public sealed interface Decision {
      * Wait, since nothing can be done now.
      *
      * @param problem why the member cannot serve and what an operator can do; null if the condition is expected to pass
+     * @param advisesRecovery whether the remedy is a forced recovery, which is unsafe while members may still return
      */
-    record Wait(@Nullable String problem) implements Decision {}
+    record Wait(@Nullable String problem, boolean advisesRecovery) implements Decision {
+        public Wait(@Nullable String problem) {
+            this(problem, false);
+        }
+    }
 
     /**
      * Open the Raft group with its initial configuration.

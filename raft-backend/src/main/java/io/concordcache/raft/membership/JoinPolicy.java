@@ -148,7 +148,7 @@ final class JoinPolicy {
     private Decision join(ProbeResults peers, ClusterId wanted) {
         ProbeResult running = peers.running(wanted);
         if (running == null) {
-            return new Decision.Wait(whyNotJoined(context, peers, wanted, withoutCluster(peers)));
+            return whyNotJoined(context, peers, wanted, withoutCluster(peers));
         }
         if (!cluster.self().isLaterIncarnation() && knowsName(running)) {
             return lostDirectory(running);
@@ -162,16 +162,16 @@ final class JoinPolicy {
      *
      * @param otherwise the reason if no member has data
      */
-    static String whyNotJoined(MemberContext context, ProbeResults peers, ClusterId wanted, String otherwise) {
+    static Decision.Wait whyNotJoined(MemberContext context, ProbeResults peers, ClusterId wanted, String otherwise) {
         ProbeResult other = peers.running(ClusterId.NONE);
         if (other != null) {
-            return OperatorAdvice.otherCluster(context, other);
+            return new Decision.Wait(OperatorAdvice.otherCluster(context, other));
         }
         return peers.all()
                 .filter(here -> !here.members().isEmpty() && here.clusterId().matches(wanted))
                 .max(ProbeResults.BY_CONFIGURATION)
                 .map(newest -> OperatorAdvice.noQuorum(context, peers, newest))
-                .orElse(otherwise);
+                .orElseGet(() -> new Decision.Wait(otherwise));
     }
 
     private String withoutCluster(ProbeResults peers) {

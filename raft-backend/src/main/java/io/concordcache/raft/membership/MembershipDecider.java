@@ -165,7 +165,7 @@ public final class MembershipDecider {
         List<String> starting = peerSeeds.starting(nowNanos);
         starting.forEach(name -> survivorsSeenAt.put(name, nowNanos));
         Decision decision = nextStep(peers, hasGroup, nowNanos);
-        if (!OperatorAdvice.advisesRecovery(decision)) {
+        if (!(decision instanceof Decision.Wait wait && wait.advisesRecovery())) {
             return decision;
         }
         if (!starting.isEmpty()) {
@@ -242,8 +242,8 @@ public final class MembershipDecider {
             }
             return context.cluster().startsEmpty() && peers.isLost(own)
                     ? RemovalDetector.retire(context, "the cluster has lost its quorum", own, List.of())
-                    : new Decision.Wait(JoinPolicy.whyNotJoined(
-                            context, peers, own.clusterId(), "no member of the cluster responds; start them"));
+                    : JoinPolicy.whyNotJoined(
+                            context, peers, own.clusterId(), "no member of the cluster responds; start them");
         }
         quorumSeenAt = nowNanos;
         if (waitsForOperator()) {
@@ -371,12 +371,12 @@ public final class MembershipDecider {
                 return RemovalDetector.retire(context, moved, own, running.all());
             }
             if (other == null) {
-                return new Decision.Wait(moved
+                String advice = moved
                         + ". It rejoins by itself once the others have a quorum. If they have moved too,"
-                        + " correct the list of members and restart this member; else start it at its old address, or "
-                        + (context.cluster().startsEmpty()
-                                ? OperatorAdvice.reset(context)
-                                : "start all members and run: " + OperatorAdvice.recover(own)));
+                        + " correct the list of members and restart this member; else start it at its old address, or ";
+                return context.cluster().startsEmpty()
+                        ? new Decision.Wait(advice + OperatorAdvice.reset(context))
+                        : OperatorAdvice.recover(advice + "start all members and run: ", own);
             }
         }
         if (running != null && running.leader() != null) {
@@ -387,12 +387,13 @@ public final class MembershipDecider {
             return new Decision.Wait(OperatorAdvice.otherCluster(context, other));
         }
         if (!peers.hasQuorum(own)) {
-            return new Decision.Wait(OperatorAdvice.noQuorum(context, peers, own));
+            return OperatorAdvice.noQuorum(context, peers, own);
         }
         if (isElectionStalled(peers, nowNanos)) {
-            return new Decision.Wait(
+            return OperatorAdvice.recover(
                     "a membership change is incomplete, and the running voters elect no leader. Start the"
-                            + " members that are down; if they are gone for good, run: " + OperatorAdvice.recover(own));
+                            + " members that are down; if they are gone for good, run: ",
+                    own);
         }
         return hasPassed(SETTLE_TIMEOUT, electionPossibleSince, nowNanos)
                 ? new Decision.Wait(

@@ -9,17 +9,14 @@ final class OperatorAdvice {
 
     private OperatorAdvice() {}
 
-    static boolean advisesRecovery(Decision decision) {
-        return decision instanceof Decision.Wait wait
-                && String.valueOf(wait.problem()).contains(RECOVER);
-    }
-
     static String starting(List<String> names) {
         return "the members " + names + " are starting and still load their data; wait for them";
     }
 
-    static String recover(ProbeResult survivor) {
-        return RECOVER + " --servers " + survivor.member().address();
+    /** Appends the command that recovers the cluster from this survivor. */
+    static Decision.Wait recover(String introduction, ProbeResult survivor) {
+        return new Decision.Wait(
+                introduction + RECOVER + " --servers " + survivor.member().address(), true);
     }
 
     /** Explains how to make a member forget its cluster. */
@@ -30,14 +27,14 @@ final class OperatorAdvice {
     }
 
     /** @param view a member that has the cluster's data */
-    static String noQuorum(MemberContext context, ProbeResults peers, ProbeResult view) {
+    static Decision.Wait noQuorum(MemberContext context, ProbeResults peers, ProbeResult view) {
         boolean losesData = !context.hasDisk() && !peers.own().members().isEmpty();
         String missing = "no quorum: of " + view.members().size() + " voters, " + peers.missingVoters(view)
                 + " do not respond or have lost their data. Start them; only if they run at other addresses, correct the"
                 + " list of members and restart this member" + (losesData ? ", which drops its copy of the data" : "");
         return context.cluster().startsEmpty()
-                ? missing
-                : missing + "; if they are gone for good, run: " + recover(view);
+                ? new Decision.Wait(missing)
+                : recover(missing + "; if they are gone for good, run: ", view);
     }
 
     static String otherCluster(MemberContext context, ProbeResult other) {

@@ -11,6 +11,7 @@ import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -252,14 +253,25 @@ final class RoutedWrites {
 
     /** Converts the failure of a call that other shards have applied. A rejection keeps its reason, since a retry would not help. */
     private static StoreException partial(StoreException failure) {
-        String note = "; other shards have applied their part of the call";
-        String message = String.valueOf(failure.getMessage());
-        if (message.endsWith(note)) {
+        if (Arrays.stream(failure.getSuppressed()).anyMatch(PartiallyAppliedException.class::isInstance)) {
             return failure;
         }
-        return failure instanceof RequestRejectedException rejected
-                ? new RequestRejectedException(rejected.reason(), message + note)
-                : new OutcomeUnknownException(message + note, failure);
+        PartiallyAppliedException mark = new PartiallyAppliedException();
+        String message = failure.getMessage() + "; " + mark.getMessage();
+        StoreException converted = failure instanceof RequestRejectedException rejected
+                ? new RequestRejectedException(rejected.reason(), message)
+                : new OutcomeUnknownException(message, failure);
+        converted.addSuppressed(mark);
+        return converted;
+    }
+
+    /** Marks a failure that {@link #partial} has converted, so that nested retries convert it once. */
+    private static final class PartiallyAppliedException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        PartiallyAppliedException() {
+            super("other shards have applied their part of the call", null, false, false);
+        }
     }
 
     private static CompletableFuture<List<Outcome>> partialIf(

@@ -47,8 +47,8 @@ public final class MemberAdmin implements ClusterAdmin {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(75);
 
-    /** Joining members match this text in a refusal. */
-    static final String CHANGE_IN_PROGRESS = "another membership change is in progress";
+    /** Must not change: joining members of release 0.3.0 match this text. */
+    private static final String CHANGE_IN_PROGRESS = "another membership change is in progress";
 
     private final MemberSettings settings;
     private final ClusterSettings cluster;

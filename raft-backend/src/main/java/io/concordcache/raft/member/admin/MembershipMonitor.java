@@ -325,7 +325,7 @@ public final class MembershipMonitor implements AutoCloseable {
                 refusal = failure.getMessage();
             }
             if (failure != null) {
-                queued.set(String.valueOf(failure.getMessage()).contains(MemberAdmin.CHANGE_IN_PROGRESS));
+                queued.set(AdmissionFailure.isQueued(answer));
                 report("not admitted yet: " + failure.getMessage());
                 LockSupport.parkNanos(ADMISSION_RETRY_NANOS);
             }

@@ -1,6 +1,7 @@
 package io.concordcache.raft.member.rpc;
 
 import io.concordcache.raft.link.ResponseMapper;
+import io.concordcache.raft.member.admin.AdmissionFailure;
 import io.concordcache.raft.member.admin.AuditFormatter;
 import io.concordcache.raft.member.admin.MemberAdmin;
 import io.concordcache.raft.member.identity.ClusterIdGuard;
@@ -113,7 +114,9 @@ public final class MemberService implements RpcService.Handler {
             }
             response = dispatch(request, caller);
         } catch (StoreException e) {
-            response = ResponseMapper.toResponse(e);
+            response = request instanceof Request.AddMember
+                    ? AdmissionFailure.toResponse(e)
+                    : ResponseMapper.toResponse(e);
         }
         return CompletableFuture.completedFuture(response);
     }
