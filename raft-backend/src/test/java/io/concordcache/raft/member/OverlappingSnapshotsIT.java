@@ -26,7 +26,7 @@ class OverlappingSnapshotsIT extends FilesFixture {
 
             // Ratis' updater needs this monitor after it has learned of a snapshot, and before it completes the
             // request.
-            synchronized (field(machine, "members")) {
+            synchronized (field(field(machine, "files"), "configuration")) {
                 takeSnapshot(leader, cache, machine);
                 await().until(() -> machine.latestSnapshot() != null);
                 takeSnapshot(leader, cache, machine);

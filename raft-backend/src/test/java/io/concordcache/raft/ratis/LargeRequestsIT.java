@@ -14,7 +14,9 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.TextCache;
+import io.concordcache.raft.ratis.statemachine.LogObserver;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
+import io.concordcache.raft.ratis.statemachine.StateMachineListener;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
@@ -103,8 +105,8 @@ class LargeRequestsIT {
                 settings,
                 MemoryBudget.unshared(),
                 new LeaderClock(System::currentTimeMillis, System::nanoTime),
-                new RatisStateMachine.LogObserver() {},
-                new RatisStateMachine.Listener() {
+                new LogObserver() {},
+                new StateMachineListener() {
                     @Override
                     public void advanced() {
                         if (holds.get()) {

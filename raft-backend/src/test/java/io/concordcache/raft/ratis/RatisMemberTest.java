@@ -8,7 +8,9 @@ import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.ratis.link.RaftPeers;
+import io.concordcache.raft.ratis.statemachine.LogObserver;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
+import io.concordcache.raft.ratis.statemachine.StateMachineListener;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.MemoryBudget;
@@ -113,13 +115,13 @@ class RatisMemberTest {
                 settings,
                 MemoryBudget.unshared(),
                 new LeaderClock(System::currentTimeMillis, System::nanoTime),
-                new RatisStateMachine.LogObserver() {
+                new LogObserver() {
                     @Override
                     public void appending(long index, LogEntry entry, CacheState state) {
                         beforeAppend.run();
                     }
                 },
-                new RatisStateMachine.Listener() {},
+                new StateMachineListener() {},
                 Runnable::run,
                 () -> {});
     }

@@ -9,7 +9,9 @@ import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.statemachine.LogObserver;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
+import io.concordcache.raft.ratis.statemachine.StateMachineListener;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.Member;
@@ -73,7 +75,7 @@ public final class Replica {
     private final MemoryBudget memory;
     private final Path directory;
     private final LeaderClock clock;
-    private final RatisStateMachine.LogObserver watch;
+    private final LogObserver watch;
     private final Executor snapshotWriter;
     private final Listener listener;
     private final CompletableFuture<Void> led = new CompletableFuture<>();
@@ -107,7 +109,7 @@ public final class Replica {
             MemoryBudget memory,
             Path directory,
             LeaderClock clock,
-            RatisStateMachine.LogObserver watch,
+            LogObserver watch,
             Executor snapshotWriter,
             Listener listener) {
         this.settings = settings;
@@ -347,7 +349,7 @@ public final class Replica {
     }
 
     /** Handles the events of one Raft server. */
-    private final class Events implements RatisStateMachine.Listener {
+    private final class Events implements StateMachineListener {
         /** Why the server needs a restart. */
         private volatile @Nullable String restartReason;
 

@@ -14,7 +14,7 @@ import io.concordcache.raft.lease.Invalidation;
 import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.Caller;
-import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
+import io.concordcache.raft.ratis.statemachine.LogObserver;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.wire.CommandCodec;
@@ -50,7 +50,7 @@ import org.slf4j.Logger;
  * near caches, so the member acknowledges a log entry only after they have invalidated the keys that it changes.
  * Thread-safe.
  */
-public final class ClientLeaseManager implements RatisStateMachine.LogObserver {
+public final class ClientLeaseManager implements LogObserver {
     private static final Logger LOG = Log.of(ClientLeaseManager.class);
     /** A marker file. It exists while clients may hold leases that this member would not know of after a restart. */
     private static final String FILE = "client-leases";

@@ -10,7 +10,6 @@ import io.concordcache.raft.core.CacheReader;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Forecast;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.lease.ReadLeases;
@@ -22,8 +21,6 @@ import io.concordcache.raft.ratis.log.RetainedFiles;
 import io.concordcache.raft.ratis.replication.CommitIndexAdvancer;
 import io.concordcache.raft.ratis.replication.ElectionTimeout;
 import io.concordcache.raft.ratis.replication.FollowerTracker;
-import io.concordcache.raft.ratis.storage.GroupDirectory;
-import io.concordcache.raft.ratis.storage.RaftConfigFileGuard;
 import io.concordcache.raft.ratis.storage.SnapshotStorage;
 import io.concordcache.raft.ratis.storage.VoteFileGuard;
 import io.concordcache.raft.settings.ClusterSettings;
@@ -34,8 +31,6 @@ import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearCachePool;
 import io.concordcache.raft.wire.CommandCodec;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -59,8 +54,6 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,56 +61,10 @@ import org.slf4j.Logger;
 /** The Ratis state machine: applies the log to a {@link CacheMachine}, and loads and takes its snapshots. */
 public final class RatisStateMachine extends BaseStateMachine {
 
-    /** Receives the state machine's events, on the apply thread or a Ratis thread. Must not block. */
-    public interface Listener {
-        default void applied(Applied applied, CacheState state, long index) {}
-
-        /** Called when the applied index advances, including for Ratis' own entries. */
-        default void advanced() {}
-
-        /** Called when this member is the leader and has applied all entries of earlier terms. */
-        default void leading() {}
-
-        default void notLeading() {}
-
-        /** Called when the leader changes or becomes unknown. */
-        default void leaderChanged() {}
-
-        /** Called after the leader's snapshot replaced the state. The changes in between are not reported. */
-        default void replaced(CacheState state) {}
-
-        /** Called if the leader's snapshot cannot be loaded. This replica has no state until it restarts. */
-        default void installFailed(Throwable cause) {}
-
-        /** Called when the log accepts no more entries. The applied state remains valid. */
-        default void logFailed(Throwable cause) {}
-
-        /** Called if an entry cannot be applied, which makes this replica unusable. */
-        default void applyFailed(String what, Throwable cause) {}
-
-        /**
-         * Called if the leader's log conflicts with entries that this member has applied. It needs a new copy of the
-         * data.
-         */
-        default void diverged(String why) {}
-    }
-
-    /** Observes the entries that enter this member's log, even after the {@link Listener} is detached. */
-    public interface LogObserver {
-        /** Called when the log has been opened. */
-        default void opened(long lastIndex) {}
-
-        /** Called before this entry is appended. Must not block. */
-        default void appending(long index, LogEntry entry, CacheState state) {}
-
-        /** Called when this member's state, and so anything read from it, turns out to be wrong. Must not block. */
-        default void diverged() {}
-    }
-
     private static final Logger LOG = Log.of(RatisStateMachine.class);
 
     private final LogObserver watch;
-    private volatile Listener listener;
+    private volatile StateMachineListener listener;
     private final LeaderClock clock;
     private final SnapshotStorage storage = new SnapshotStorage();
     private final SnapshotTaker snapshots;
@@ -133,18 +80,13 @@ public final class RatisStateMachine extends BaseStateMachine {
     private final boolean alone;
     private final Durability durability;
     private final Duration operationTimeout;
-    /** Null for a log without files. */
-    private volatile @Nullable RaftConfigFileGuard members;
-    /** Null for a log without files. */
-    private volatile @Nullable GroupDirectory directory;
-
+    private final GroupFiles files = new GroupFiles();
     private volatile RetainedFiles retained = RetainedFiles.none();
 
     private final LogMemoryBudget logMemory;
     private final NearCachePool nearCaches;
     private final DecodedEntryCache incoming;
-    /** Used in log order. */
-    private final Forecast forecast = new Forecast();
+    private final EntryStamper stamper;
 
     private final LogContinuity continuity = new LogContinuity();
     private final FollowerTracker followers = new FollowerTracker();
@@ -169,7 +111,7 @@ public final class RatisStateMachine extends BaseStateMachine {
             MemoryBudget memory,
             LeaderClock clock,
             LogObserver watch,
-            Listener listener,
+            StateMachineListener listener,
             Executor writer,
             Runnable snapshotTaken) {
         this.logMemory = new LogMemoryBudget(memory);
@@ -177,6 +119,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         this.incoming = new DecodedEntryCache(logMemory);
         this.watch = watch;
         this.clock = clock;
+        this.stamper = new EntryStamper(clock);
         this.listener = listener;
         ClusterSettings cluster = settings.cluster();
         this.alone = cluster == null;
@@ -195,20 +138,14 @@ public final class RatisStateMachine extends BaseStateMachine {
                         () -> {
                             super.initialize(server, group, raftStorage);
                             if (durability != Durability.MEMORY) {
-                                openDirectory(raftStorage);
+                                retained.reset(deleted -> notifyLogFailed(deleted, null));
+                                files.open(raftStorage, retained, snapshots);
                             }
                             storage.init(raftStorage);
                             VoteFileGuard.guard(raftStorage); // before this member may vote
                             load();
                             if (durability != Durability.MEMORY) {
-                                RaftConfigFileGuard kept = new RaftConfigFileGuard(
-                                        raftStorage
-                                                .getStorageDir()
-                                                .getCurrentDir()
-                                                .toPath(),
-                                        retained);
-                                kept.started(snapshots.lastIndex());
-                                members = kept;
+                                files.guardConfiguration(raftStorage, retained, snapshots.lastIndex());
                             }
                             clock.startFrom(Stamp.millis(machine.state().lastStamp()));
                             startLog(server.getDivision(group), raftStorage);
@@ -216,17 +153,9 @@ public final class RatisStateMachine extends BaseStateMachine {
                         IOException.class);
     }
 
-    private void openDirectory(RaftStorage raftStorage) throws IOException {
-        retained.reset(deleted -> notifyLogFailed(deleted, null));
-        GroupDirectory opened = new GroupDirectory(raftStorage.getStorageDir(), retained);
-        opened.prepare();
-        snapshots.writeTo(opened);
-        directory = opened;
-    }
-
     /** Sets where the server's files are retained. Call before the start. */
-    public void retainFilesIn(RetainedFiles files) {
-        retained = files;
+    public void retainFilesIn(RetainedFiles retained) {
+        this.retained = retained;
     }
 
     /**
@@ -316,10 +245,7 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     /** Called when the first chunk of the leader's snapshot was accepted. */
     public void transferStarted(String requestId) {
-        GroupDirectory files = directory;
-        if (files != null) {
-            files.transferStarted(requestId);
-        }
+        files.transferStarted(requestId);
     }
 
     /**
@@ -332,21 +258,11 @@ public final class RatisStateMachine extends BaseStateMachine {
      */
     @Override
     public void pause() {
-        GroupDirectory files = directory;
-        if (files != null) {
-            try {
-                files.syncReceivedSnapshot();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
+        files.syncReceivedSnapshot();
         leases.revoke();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
-        RaftConfigFileGuard kept = members;
-        if (kept != null) {
-            kept.replacing();
-        }
+        files.replacingSnapshot();
     }
 
     @Override
@@ -360,10 +276,7 @@ public final class RatisStateMachine extends BaseStateMachine {
                                 // Before the next entry is applied, so that the listener learns of the gap first.
                                 listener.replaced(machine.state());
                             });
-                            RaftConfigFileGuard kept = members;
-                            if (kept != null) {
-                                kept.replaced(snapshots.lastIndex());
-                            }
+                            files.snapshotReplaced(snapshots.lastIndex());
                         },
                         IOException.class);
     }
@@ -383,14 +296,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto committed) {
         configuration = VoterConfiguration.of(index, committed);
-        RaftConfigFileGuard kept = members;
-        if (kept != null) {
-            kept.changed(LogEntryProto.newBuilder()
-                    .setTerm(term)
-                    .setIndex(index)
-                    .setConfigurationEntry(committed)
-                    .build());
-        }
+        files.configurationChanged(term, index, committed);
     }
 
     /** Returns the newest configuration committed since the start, or null for none. */
@@ -410,7 +316,7 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     /** Detaches the listener, so that a closing server causes no more events. */
     public void detachListener() {
-        listener = new Listener() {};
+        listener = new StateMachineListener() {};
     }
 
     /** Called after the server has stopped. Fails all waits for an index. */
@@ -556,62 +462,17 @@ public final class RatisStateMachine extends BaseStateMachine {
         return storage;
     }
 
-    /** On the leader: prefixes the entry with the leader's time. Must not throw. */
+    /** Must not throw. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
-        Message message = request.getMessage();
-        if (message instanceof EntryMessage local) {
-            passSourceClock(local.entry());
-        }
-        long now = clock.millis();
-        ByteString time = UnsafeByteOperations.unsafeWrap(
-                ByteBuffer.allocate(Long.BYTES).putLong(now).flip());
-        ByteString data = time.concat(message.getContent());
-        TransactionContext.Builder transaction =
-                TransactionContext.newBuilder().setStateMachine(this).setClientRequest(request);
-        if (message instanceof EntryMessage local) {
-            LogEntry entry = local.entry().at(now);
-            if (Forecast.hasToCome(entry)) {
-                ByteBuffer own = ByteBuffer.wrap(data.toByteArray());
-                transaction.setStateMachineContext(new PredictedEntry(entry, local.caller(), own));
-                data = UnsafeByteOperations.unsafeWrap(own);
-            } else {
-                transaction.setStateMachineContext(new DecodedEntryCache.Written(entry, local.caller()));
-            }
-        }
-        return transaction.setLogData(data).build();
-    }
-
-    /** Versions must keep growing when a slot arrives from a shard whose clock is ahead. */
-    private void passSourceClock(LogEntry entry) {
-        for (Command command : entry.commands()) {
-            if (command instanceof Command.Sharding sharding && sharding.step().after() > 0) {
-                clock.startFrom(Stamp.millis(sharding.step().after()) + 1);
-            }
-        }
-    }
-
-    /**
-     * An entry whose predicted versions depend on its position in the log. They are patched into its bytes once that is
-     * known.
-     */
-    private record PredictedEntry(LogEntry entry, CompletableFuture<AppendResult> caller, ByteBuffer bytes) {
-        DecodedEntryCache.Written at(LogEntry known) {
-            bytes.duplicate().put(CommandCodec.encode(known));
-            return new DecodedEntryCache.Written(known, caller);
-        }
+        return stamper.stampTime(request).setStateMachine(this).build();
     }
 
     /** On the leader: called in log order. */
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) {
         replies.appending(Objects.requireNonNull(transaction.getClientRequest()));
-        Object context = transaction.getStateMachineContext();
-        if (context instanceof DecodedEntryCache.Written written) {
-            var unused = forecast.next(written.entry(), state().lastStamp());
-        } else if (context instanceof PredictedEntry predicted) {
-            transaction.setStateMachineContext(predicted.at(forecast.next(predicted.entry(), state().lastStamp())));
-        }
+        stamper.stampVersions(transaction, state().lastStamp());
         return transaction;
     }
 
@@ -703,10 +564,8 @@ public final class RatisStateMachine extends BaseStateMachine {
      */
     @Override
     public long takeSnapshot() {
-        long announced = snapshots.announce();
-        RaftConfigFileGuard kept = members;
-        long forgettable = kept == null ? announced : kept.purgeableIndex(announced);
-        return Math.min(forgettable, components().log().followedIndex());
+        long purgeable = files.purgeableIndex(snapshots.announce());
+        return Math.min(purgeable, components().log().followedIndex());
     }
 
     @Override
@@ -743,10 +602,7 @@ public final class RatisStateMachine extends BaseStateMachine {
 
         @Override
         public void snapshotInstalled() throws IOException {
-            GroupDirectory files = directory;
-            if (files != null) {
-                files.syncInstalledSnapshot();
-            }
+            files.syncInstalledSnapshot();
         }
 
         @Override

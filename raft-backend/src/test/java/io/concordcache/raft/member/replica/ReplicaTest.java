@@ -14,6 +14,7 @@ import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisLauncher;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.link.RaftPeers;
+import io.concordcache.raft.ratis.statemachine.LogObserver;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
@@ -123,7 +124,7 @@ class ReplicaTest {
                 MemoryBudget.unshared(),
                 directory,
                 new LeaderClock(System::currentTimeMillis, System::nanoTime),
-                new RatisStateMachine.LogObserver() {},
+                new LogObserver() {},
                 Runnable::run,
                 new BlockingListener());
     }

@@ -25,8 +25,8 @@ class RatisStateMachineTest {
                     Durability.DISK, Path.of("unused"), new ClusterSettings(MEMBERS.get(0), MEMBERS, false)),
             MemoryBudget.unshared(),
             new LeaderClock(System::currentTimeMillis, System::nanoTime),
-            new RatisStateMachine.LogObserver() {},
-            new RatisStateMachine.Listener() {},
+            new LogObserver() {},
+            new StateMachineListener() {},
             Runnable::run,
             () -> {});
 
