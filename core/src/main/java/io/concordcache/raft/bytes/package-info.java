@@ -1,4 +1,4 @@
-/** Integer encodings shared by messages and stored objects. Internal: not part of the public API. */
+/** Buffers and integer encodings shared by messages and stored objects. Internal: not part of the public API. */
 @NullMarked
 package io.concordcache.raft.bytes;
 

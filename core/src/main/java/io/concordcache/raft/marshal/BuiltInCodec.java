@@ -54,7 +54,7 @@ public record BuiltInCodec<T>(
                     Double.class,
                     (out, v) -> out.writeLong(Double.doubleToLongBits(v)),
                     in -> Double.longBitsToDouble(in.readLong())),
-            new BuiltInCodec<>(Tag.BYTES, byte[].class, EncodingWriter::writeBytes, EncodingReader::readRest),
+            new BuiltInCodec<>(Tag.BYTES, byte[].class, EncodingWriter::writeRaw, EncodingReader::readRest),
             new BuiltInCodec<>(Tag.INTS, int[].class, BuiltInCodec::writeInts, BuiltInCodec::readInts),
             new BuiltInCodec<>(Tag.LONGS, long[].class, BuiltInCodec::writeLongs, BuiltInCodec::readLongs),
             new BuiltInCodec<>(
@@ -65,23 +65,23 @@ public record BuiltInCodec<T>(
             new BuiltInCodec<>(
                     Tag.BIG_INTEGER,
                     BigInteger.class,
-                    (out, v) -> out.writeBytes(v.toByteArray()),
+                    (out, v) -> out.writeRaw(v.toByteArray()),
                     in -> new BigInteger(in.readRest())),
             new BuiltInCodec<>(
                     Tag.BIG_DECIMAL,
                     BigDecimal.class,
                     (out, v) -> out.writeZigzag(v.scale())
-                            .writeBytes(v.unscaledValue().toByteArray()),
+                            .writeRaw(v.unscaledValue().toByteArray()),
                     BuiltInCodec::readBigDecimal),
             new BuiltInCodec<>(
                     Tag.INSTANT,
                     Instant.class,
-                    (out, v) -> out.writeZigzag(v.getEpochSecond()).writeVarint(v.getNano()),
+                    (out, v) -> out.writeZigzag(v.getEpochSecond()).writeVarLong(v.getNano()),
                     in -> Instant.ofEpochSecond(in.readZigzag(), readNanos(in))),
             new BuiltInCodec<>(
                     Tag.DURATION,
                     Duration.class,
-                    (out, v) -> out.writeZigzag(v.getSeconds()).writeVarint(v.getNano()),
+                    (out, v) -> out.writeZigzag(v.getSeconds()).writeVarLong(v.getNano()),
                     in -> Duration.ofSeconds(in.readZigzag(), readNanos(in))),
             new BuiltInCodec<>(Tag.LOCAL_DATE, LocalDate.class, BuiltInCodec::writeDate, BuiltInCodec::readDate),
             new BuiltInCodec<>(Tag.LOCAL_TIME, LocalTime.class, BuiltInCodec::writeTime, BuiltInCodec::readTime),
@@ -150,12 +150,12 @@ public record BuiltInCodec<T>(
 
     public T decode(EncodingReader in) {
         T value = parser.apply(in);
-        in.finish();
+        in.expectEnd();
         return value;
     }
 
     private static int readNanos(EncodingReader in) {
-        long nanos = in.readVarint();
+        long nanos = in.readVarLong();
         if (nanos < 0 || nanos >= NANOS_PER_SECOND) {
             throw new MarshalException("the bytes are corrupt: " + nanos + " is not a valid nano-of-second");
         }
@@ -176,11 +176,11 @@ public record BuiltInCodec<T>(
     }
 
     private static void writeTime(EncodingWriter out, LocalTime time) {
-        out.writeVarint(time.toNanoOfDay());
+        out.writeVarLong(time.toNanoOfDay());
     }
 
     private static LocalTime readTime(EncodingReader in) {
-        return LocalTime.ofNanoOfDay(in.readVarint());
+        return LocalTime.ofNanoOfDay(in.readVarLong());
     }
 
     private static void writeDateTime(EncodingWriter out, LocalDateTime dateTime) {
@@ -203,7 +203,7 @@ public record BuiltInCodec<T>(
     private static void writeZoned(EncodingWriter out, ZonedDateTime zoned) {
         writeDateTime(out, zoned.toLocalDateTime());
         writeOffset(out, zoned.getOffset());
-        out.writeBytes(StringCodec.encode(zoned.getZone().getId()));
+        out.writeRaw(StringCodec.encode(zoned.getZone().getId()));
     }
 
     private static ZonedDateTime readZoned(EncodingReader in) {

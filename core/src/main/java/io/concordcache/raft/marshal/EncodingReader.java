@@ -1,6 +1,6 @@
 package io.concordcache.raft.marshal;
 
-import io.concordcache.raft.bytes.Varint;
+import io.concordcache.raft.bytes.ByteInput;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -8,7 +8,7 @@ import java.util.Arrays;
  * Reads a range of untrusted bytes. Never reads outside the range or allocates more than its size: every method throws
  * {@link MarshalException} if the bytes are corrupt.
  */
-public final class EncodingReader implements Varint.Input {
+public final class EncodingReader extends ByteInput {
     private final byte[] bytes;
     private final int end;
     private int position;
@@ -36,6 +36,7 @@ public final class EncodingReader implements Varint.Input {
         return end;
     }
 
+    @Override
     public int remaining() {
         return end - position;
     }
@@ -62,30 +63,13 @@ public final class EncodingReader implements Varint.Input {
         return ((long) readInt() << 32) | (readInt() & 0xFFFF_FFFFL);
     }
 
-    public long readVarint() {
-        try {
-            return Varint.read(this);
-        } catch (ArithmeticException e) {
-            throw new MarshalException("the bytes are corrupt: " + e.getMessage(), e);
-        }
-    }
-
     long readZigzag() {
-        long raw = readVarint();
+        long raw = readVarLong();
         return (raw >>> 1) ^ -(raw & 1);
     }
 
     int readZigzagInt() {
         return Math.toIntExact(readZigzag());
-    }
-
-    /** Reads the length of a nested encoding and checks that this many bytes remain; 0 means null. */
-    public int readNestedLength() {
-        long length = readVarint();
-        if (length < 0 || length > remaining()) {
-            throw truncated();
-        }
-        return (int) length;
     }
 
     /** Skips {@code length} bytes and returns the offset of the first. */
@@ -117,20 +101,14 @@ public final class EncodingReader implements Varint.Input {
         return readBytes(remaining());
     }
 
-    /** Fails if there are bytes left. */
-    public void finish() {
-        if (position != end) {
-            throw new MarshalException("the bytes are corrupt: " + remaining() + " trailing bytes after the object");
-        }
-    }
-
     private void require(int length) {
         if (length > end - position) {
-            throw truncated();
+            throw corrupt("the object is truncated");
         }
     }
 
-    private static MarshalException truncated() {
-        return new MarshalException("the bytes are corrupt: the object is truncated");
+    @Override
+    protected RuntimeException corrupt(String problem) {
+        return new MarshalException("the bytes are corrupt: " + problem);
     }
 }

@@ -174,7 +174,7 @@ public final class RecordShape {
 
     private byte[] header() {
         EncodingWriter out = new EncodingWriter(Tag.RECORD, 64).writeNested(StringCodec.encode(type.getName()));
-        out.writeVarint(names.size());
+        out.writeVarLong(names.size());
         names.forEach(name -> out.writeNested(StringCodec.encode(name)));
         byte[] withTag = out.toBytes();
         return Arrays.copyOfRange(withTag, 1, withTag.length);

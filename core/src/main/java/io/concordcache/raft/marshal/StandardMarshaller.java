@@ -171,7 +171,7 @@ public final class StandardMarshaller implements Marshaller {
         return switch (tag) {
             case Tag.STRING_LATIN1, Tag.STRING_UTF8, Tag.STRING_UTF16 -> StringCodec.decode(bytes, from, end);
             case Tag.FALSE, Tag.TRUE -> {
-                body.finish();
+                body.expectEnd();
                 yield tag == Tag.TRUE;
             }
             case Tag.ENUM -> decodeEnum(bytes, body, pass);
@@ -206,7 +206,7 @@ public final class StandardMarshaller implements Marshaller {
         Class<?> type = resolver.resolve(nestedString(bytes, body));
         pass.check(type);
         String name = nestedString(bytes, body);
-        body.finish();
+        body.expectEnd();
         if (!type.isEnum()) {
             throw MarshalException.ofOtherVersion(
                     "an enum was stored, but " + type + " is not an enum in this JVM", null);
@@ -238,11 +238,11 @@ public final class StandardMarshaller implements Marshaller {
     private static Object decodeStrings(byte[] bytes, EncodingReader body) {
         int count = 0;
         for (EncodingReader counting = body.copy(); counting.remaining() > 0; count++) {
-            counting.skip(counting.readNestedLength());
+            counting.skip(counting.readCount());
         }
         @Nullable String[] texts = new String[count];
         for (int i = 0; i < count; i++) {
-            int length = body.readNestedLength();
+            int length = body.readCount();
             int from = body.skip(length);
             texts[i] = length == 0 ? null : StringCodec.decode(bytes, from, from + length);
         }
@@ -254,7 +254,7 @@ public final class StandardMarshaller implements Marshaller {
         pass.check(instance.getClass());
         parts.accept(instance);
         byte[] header = shape.headerBytes();
-        EncodingWriter out = new EncodingWriter(Tag.RECORD, header.length + 63).writeBytes(header);
+        EncodingWriter out = new EncodingWriter(Tag.RECORD, header.length + 63).writeRaw(header);
         for (int i = 0; i < shape.size(); i++) {
             Object component = shape.get(instance, i);
             out.writeNested(component == null ? null : encode(component, pass, parts, depth + 1));
@@ -276,13 +276,13 @@ public final class StandardMarshaller implements Marshaller {
         int[] targets = targets(bytes, body, shape, start);
         @Nullable Object[] components = shape.defaults();
         for (int target : targets) {
-            int length = body.readNestedLength();
+            int length = body.readCount();
             int from = body.skip(length);
             if (length > 0 && target >= 0) {
                 components[target] = decode(bytes, from, from + length, pass, depth + 1);
             }
         }
-        body.finish();
+        body.expectEnd();
         return shape.create(components);
     }
 
@@ -294,7 +294,7 @@ public final class StandardMarshaller implements Marshaller {
             body.skip(ownEnd - body.position());
             return shape.inOrder();
         }
-        long count = body.readVarint();
+        long count = body.readVarLong();
         if (count < 0 || count > body.remaining()) {
             throw new MarshalException("the bytes are corrupt: a record of " + count + " components");
         }
@@ -359,7 +359,7 @@ public final class StandardMarshaller implements Marshaller {
     }
 
     static String nestedString(byte[] bytes, EncodingReader body) {
-        int length = body.readNestedLength();
+        int length = body.readCount();
         int from = body.skip(length);
         if (length == 0) {
             throw new MarshalException("the bytes are corrupt: a name is missing");

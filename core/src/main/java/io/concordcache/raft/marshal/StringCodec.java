@@ -45,7 +45,7 @@ public final class StringCodec {
         long utf8 = utf8Length(text);
         if (utf8 >= 0 && utf8 <= 2L * text.length()) {
             return new EncodingWriter(Tag.STRING_UTF8, (int) utf8)
-                    .writeBytes(text.getBytes(UTF_8))
+                    .writeRaw(text.getBytes(UTF_8))
                     .toBytes();
         }
         EncodingWriter out = new EncodingWriter(Tag.STRING_UTF16, Math.multiplyExact(2, text.length()));

@@ -37,13 +37,13 @@ final class StringListReader {
                 .writeShort(5)
                 .writeShort(0x7372)
                 .writeShort("java.util.ArrayList".length())
-                .writeBytes("java.util.ArrayList".getBytes(StandardCharsets.US_ASCII))
+                .writeRaw("java.util.ArrayList".getBytes(StandardCharsets.US_ASCII))
                 .writeLong(0x7881D21D99C7619DL)
                 .writeByte(3)
                 .writeShort(1)
                 .writeByte('I')
                 .writeShort("size".length())
-                .writeBytes("size".getBytes(StandardCharsets.US_ASCII))
+                .writeRaw("size".getBytes(StandardCharsets.US_ASCII))
                 .writeShort(0x7870)
                 .toBytes();
     }

@@ -1,6 +1,6 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.bytes.Varint;
+import io.concordcache.raft.bytes.ByteInput;
 import io.concordcache.raft.core.Bytes;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
  * Reads the format of {@link ByteWriter}. Never allocates more than the input holds; malformed input causes a
  * {@link CorruptDataException}.
  */
-final class ByteReader implements Varint.Input {
+final class ByteReader extends ByteInput {
     private final ByteBuffer buffer;
 
     ByteReader(ByteBuffer buffer) {
@@ -39,24 +39,6 @@ final class ByteReader implements Varint.Input {
         }
     }
 
-    long readVarLong() {
-        try {
-            return Varint.read(this);
-        } catch (ArithmeticException e) {
-            throw new CorruptDataException("varint is too long at byte " + buffer.position(), e);
-        }
-    }
-
-    /** Reads the number of elements that follow, each of which takes at least one byte. */
-    int readCount() {
-        long count = readVarLong();
-        if (count < 0 || count > buffer.remaining()) {
-            throw new CorruptDataException("length " + count + " at byte " + buffer.position() + " exceeds the "
-                    + buffer.remaining() + " bytes left");
-        }
-        return (int) count;
-    }
-
     Bytes readBytes() {
         byte[] array = new byte[readCount()];
         buffer.get(array);
@@ -74,11 +56,14 @@ final class ByteReader implements Varint.Input {
         }
     }
 
-    void expectEnd() {
-        if (buffer.hasRemaining()) {
-            throw new CorruptDataException(
-                    buffer.remaining() + " unexpected trailing bytes at byte " + buffer.position());
-        }
+    @Override
+    public int remaining() {
+        return buffer.remaining();
+    }
+
+    @Override
+    protected RuntimeException corrupt(String problem) {
+        return new CorruptDataException(problem + " at byte " + buffer.position());
     }
 
     private CorruptDataException truncated(BufferUnderflowException cause) {

@@ -121,7 +121,7 @@ class CorruptBytesTest {
         assertThatThrownBy(() -> marshaller.unmarshal(enumNamedPoint)).isInstanceOf(MarshalException.class);
         byte[] recordNamedColour = new EncodingWriter(Tag.RECORD, 10)
                 .writeNested(StringCodec.encode(Colour.class.getName()))
-                .writeVarint(0)
+                .writeVarLong(0)
                 .toBytes();
         assertThatThrownBy(() -> marshaller.unmarshal(recordNamedColour)).isInstanceOf(MarshalException.class);
     }
@@ -140,7 +140,7 @@ class CorruptBytesTest {
     void recordsOfOtherVersionsAreRead() {
         byte[] other = new EncodingWriter(Tag.RECORD, 60)
                 .writeNested(StringCodec.encode(Point.class.getName()))
-                .writeVarint(2)
+                .writeVarLong(2)
                 .writeNested(StringCodec.encode("z"))
                 .writeNested(StringCodec.encode("y"))
                 .writeNested(marshaller.marshal("removed since"))

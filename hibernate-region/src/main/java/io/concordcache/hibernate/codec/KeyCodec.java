@@ -149,7 +149,7 @@ public final class KeyCodec {
     private Bytes encode(char kind, String role, @Nullable String tenant, @Nullable Object parts) {
         byte[] name = encodedRole(role);
         EncodingWriter out = new EncodingWriter(name.length + 32);
-        out.writeByte(kind).writeBytes(name);
+        out.writeByte(kind).writeRaw(name);
         writeElement(out, tenant);
         writeElement(out, parts);
         return Bytes.wrap(out.toBytes());

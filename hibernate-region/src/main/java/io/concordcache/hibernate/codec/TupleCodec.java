@@ -44,7 +44,7 @@ public final class TupleCodec {
         } else if (part.getClass() == Object[].class || part.getClass() == Serializable[].class) {
             Object[] elements = (Object[]) part;
             out.writeByte(part.getClass() == Object[].class ? ARRAY : SERIALIZABLES)
-                    .writeVarint(elements.length);
+                    .writeVarLong(elements.length);
             for (Object element : elements) {
                 write(out, marshaller, element, depth + 1);
             }
@@ -72,7 +72,7 @@ public final class TupleCodec {
                 case NULL -> null;
                 case ARRAY -> readArray(Object[]::new, in, marshaller, depth);
                 case SERIALIZABLES -> readArray(Serializable[]::new, in, marshaller, depth);
-                case VALUE -> marshaller.unmarshal(in.readBytes(in.readNestedLength()));
+                case VALUE -> marshaller.unmarshal(in.readBytes(in.readCount()));
                 default -> throw new MarshalException("corrupt data: unknown element kind");
             };
         } catch (ArrayStoreException e) {
@@ -82,7 +82,7 @@ public final class TupleCodec {
 
     private static Object[] readArray(
             IntFunction<Object[]> create, EncodingReader in, Marshaller marshaller, int depth) {
-        int count = in.readNestedLength(); // each element takes at least one byte
+        int count = in.readCount(); // each element takes at least one byte
         Object[] elements = create.apply(Math.min(count, INITIAL_ELEMENTS));
         for (int i = 0; i < count; i++) {
             if (i == elements.length) {

@@ -236,7 +236,7 @@ public final class ValueCodec {
         }
         try {
             Object value = read(all);
-            all.finish();
+            all.expectEnd();
             return value;
         } catch (MarshalException e) {
             return warnUnreadable(region, e.getMessage());

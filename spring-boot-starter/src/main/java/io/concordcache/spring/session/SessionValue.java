@@ -63,7 +63,7 @@ sealed interface SessionValue {
     }
 
     private static String text(EncodingReader in) {
-        return new String(in.readBytes(in.readNestedLength()), StandardCharsets.UTF_8);
+        return new String(in.readBytes(in.readCount()), StandardCharsets.UTF_8);
     }
 
     /**
@@ -103,15 +103,15 @@ sealed interface SessionValue {
         @Override
         public Bytes toBytes() {
             EncodingWriter out = writer(STATE, EXPECTED_BYTES)
-                    .writeVarint(createdMillis)
-                    .writeVarint(intervalMillis)
+                    .writeVarLong(createdMillis)
+                    .writeVarLong(intervalMillis)
                     .writeByte(isRenamed ? 1 : 0)
-                    .writeVarint(attributes.size());
+                    .writeVarLong(attributes.size());
             attributes.forEach((name, value) -> {
                 write(out, name);
                 out.writeNested(value.unwrap());
             });
-            out.writeVarint(indexes.size());
+            out.writeVarLong(indexes.size());
             indexes.forEach((name, value) -> {
                 write(out, name);
                 write(out, value);
@@ -124,7 +124,7 @@ sealed interface SessionValue {
                     Varint.read(in),
                     Varint.read(in),
                     in.readByte() != 0,
-                    map(in, value -> Bytes.wrap(value.readBytes(value.readNestedLength()))),
+                    map(in, value -> Bytes.wrap(value.readBytes(value.readCount()))),
                     map(in, SessionValue::text));
         }
 
@@ -157,7 +157,7 @@ sealed interface SessionValue {
     record Ids(Set<String> all) implements SessionValue {
         @Override
         public Bytes toBytes() {
-            EncodingWriter out = writer(IDS, 64).writeVarint(all.size());
+            EncodingWriter out = writer(IDS, 64).writeVarLong(all.size());
             all.forEach(id -> write(out, id));
             return Bytes.wrap(out.toBytes());
         }

@@ -52,15 +52,15 @@ public final class CompressingMarshaller implements Marshaller, ValueTemplate.Fa
             byte[] compressed = compression.compress(bytes);
             EncodingWriter out = new EncodingWriter(
                             compression == Compression.LZ4 ? COMPRESSED_LZ4 : COMPRESSED_ZSTD, compressed.length + 5)
-                    .writeVarint(bytes.length)
-                    .writeBytes(compressed);
+                    .writeVarLong(bytes.length)
+                    .writeRaw(compressed);
             byte[] all = out.toBytes();
             if (all.length < bytes.length) {
                 return all;
             }
         }
         return bytes.length == 0 || isReservedTag(bytes[0])
-                ? new EncodingWriter(PLAIN, bytes.length).writeBytes(bytes).toBytes()
+                ? new EncodingWriter(PLAIN, bytes.length).writeRaw(bytes).toBytes()
                 : bytes;
     }
 
@@ -84,7 +84,7 @@ public final class CompressingMarshaller implements Marshaller, ValueTemplate.Fa
 
     private byte[] decompressed(Compression how, byte[] bytes) {
         EncodingReader in = new EncodingReader(bytes, 1, bytes.length);
-        long length = in.readVarint();
+        long length = in.readVarLong();
         if (length < 0 || length > maxBytes) {
             throw new MarshalException("the bytes are corrupt, or hold a value of " + Long.toUnsignedString(length)
                     + " bytes, which exceeds the maximum of " + maxBytes + " (setting limits.value)");

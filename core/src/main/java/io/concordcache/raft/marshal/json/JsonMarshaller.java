@@ -182,7 +182,7 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
         }
         return new EncodingWriter(Tag.JSON, json.length + 63)
                 .writeNested(StringCodec.encode(type.getTypeName()))
-                .writeBytes(json)
+                .writeRaw(json)
                 .toBytes();
     }
 

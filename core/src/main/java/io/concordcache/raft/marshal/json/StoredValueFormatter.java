@@ -43,7 +43,7 @@ public final class StoredValueFormatter {
             case Tag.ENUM -> simple(string(bytes, body)) + "." + string(bytes, body);
             case Tag.RECORD -> record(bytes, body, depth);
             case Tag.JSON -> {
-                body.skip(body.readNestedLength());
+                body.skip(body.readCount());
                 yield new String(body.readRest(), StandardCharsets.UTF_8);
             }
             default -> {
@@ -57,18 +57,18 @@ public final class StoredValueFormatter {
 
     private static String record(byte[] bytes, EncodingReader body, int depth) {
         String name = simple(string(bytes, body));
-        long count = body.readVarint();
+        long count = body.readVarLong();
         List<String> names = new ArrayList<>();
         for (long i = 0; i < count; i++) {
             names.add(string(bytes, body));
         }
         List<String> components = new ArrayList<>();
         for (String component : names) {
-            int length = body.readNestedLength();
+            int length = body.readCount();
             int from = body.skip(length);
             components.add(component + "=" + (length == 0 ? "null" : text(bytes, from, from + length, depth + 1)));
         }
-        body.finish();
+        body.expectEnd();
         return name + "(" + String.join(", ", components) + ")";
     }
 
@@ -77,7 +77,7 @@ public final class StoredValueFormatter {
     }
 
     private static String string(byte[] bytes, EncodingReader body) {
-        int length = body.readNestedLength();
+        int length = body.readCount();
         int from = body.skip(length);
         return StringCodec.decode(bytes, from, from + length);
     }

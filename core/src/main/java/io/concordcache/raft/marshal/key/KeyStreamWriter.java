@@ -124,7 +124,7 @@ final class KeyStreamWriter {
     }
 
     private void raw(String bytes) {
-        out.writeBytes(bytes.getBytes(StandardCharsets.ISO_8859_1));
+        out.writeRaw(bytes.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     private void describe(@Nullable ClassDescriptor type) {

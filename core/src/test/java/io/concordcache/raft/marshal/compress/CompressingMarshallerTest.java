@@ -78,8 +78,10 @@ class CompressingMarshallerTest {
     void aBombIsRefusedBeforeAnythingIsAllocated(Compression compression) {
         byte tag = with(compression).marshal(TEXT)[0];
         for (long length : new long[] {MAX + 1L, Integer.MAX_VALUE, Long.MAX_VALUE, -1}) {
-            byte[] bomb =
-                    new EncodingWriter(tag, 20).writeVarint(length).writeLong(0).toBytes();
+            byte[] bomb = new EncodingWriter(tag, 20)
+                    .writeVarLong(length)
+                    .writeLong(0)
+                    .toBytes();
             assertThatThrownBy(() -> with(compression).unmarshal(bomb))
                     .isInstanceOf(MarshalException.class)
                     .hasMessageContaining("limits.value");
@@ -96,8 +98,8 @@ class CompressingMarshallerTest {
         byte tag = with(compression).marshal(TEXT)[0];
         for (int length : new int[] {0, 1, plain.length - 1, plain.length + 1}) {
             byte[] wrong = new EncodingWriter(tag, compressed.length + 5)
-                    .writeVarint(length)
-                    .writeBytes(compressed)
+                    .writeVarLong(length)
+                    .writeRaw(compressed)
                     .toBytes();
             assertThatThrownBy(() -> with(compression).unmarshal(wrong)).isInstanceOf(MarshalException.class);
         }
