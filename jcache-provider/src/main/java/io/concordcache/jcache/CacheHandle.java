@@ -1,6 +1,6 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreCacheHandle;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -90,12 +90,7 @@ public final class CacheHandle<K, V> {
 
     /** Returns whether the failure means that the cache was closed or destroyed. */
     static boolean isGone(Cache<?, ?> cache, IllegalStateException failure) {
-        return cache.isClosed() || isDestroyed(failure);
-    }
-
-    private static boolean isDestroyed(IllegalStateException failure) {
-        return failure.getCause() instanceof RequestRejectedException rejected
-                && rejected.reason() == RequestRejectedException.Reason.NO_SUCH_CACHE;
+        return cache.isClosed() || StoreCacheHandle.isMissing(failure.getCause());
     }
 
     @SuppressWarnings("unchecked") // a class literal has no type arguments

@@ -6,6 +6,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreCacheHandle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -66,8 +67,8 @@ final class CacheRecreator {
         }
         // A tick is a barrier: it returns after all earlier events were delivered, including the cache's destruction.
         var unused = store.execute(new Command.Tick());
-        if (subscriptions.sawDestroyed() || store.caches().stream().anyMatch(info -> info.id() <= lostId)) {
-            return false; // a cache at least as old still exists, so the store lost nothing
+        if (subscriptions.sawDestroyed() || !StoreCacheHandle.mayBeLost(lostId, store.caches())) {
+            return false;
         }
         Outcome created = store.execute(new Command.CreateCache(Amendment.plain(last)));
         long now = created.afterVersion(); // also if another client recreated it first

@@ -16,6 +16,7 @@ import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreCacheHandle;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreObserver;
@@ -26,7 +27,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -82,13 +83,8 @@ final class StoreView implements CacheStore {
             var unused = store.get(now, Bytes.EMPTY, level);
             return false;
         } catch (StoreException e) {
-            return isNoCache(e) && !recreateIfLost(now);
+            return StoreCacheHandle.isMissing(e) && !recreateIfLost(now);
         }
-    }
-
-    private static boolean isNoCache(StoreException e) {
-        return e instanceof RequestRejectedException rejected
-                && rejected.reason() == RequestRejectedException.Reason.NO_SUCH_CACHE;
     }
 
     /** See {@link CacheRecreator#recreateIfLost}. */
@@ -97,12 +93,12 @@ final class StoreView implements CacheStore {
     }
 
     /** Runs a call with the current cache id, and retries once if the cache was lost and has been recreated. */
-    private <T extends @Nullable Object> T withRetry(Function<Long, T> call) {
+    private <T extends @Nullable Object> T withRetry(LongFunction<T> call) {
         long now = recreator.id();
         try {
             return call.apply(now);
         } catch (RequestRejectedException e) {
-            if (!isNoCache(e) || !recreateIfLost(now)) {
+            if (!StoreCacheHandle.isMissing(e) || !recreateIfLost(now)) {
                 throw e;
             }
             return call.apply(recreator.id());
@@ -199,34 +195,30 @@ final class StoreView implements CacheStore {
         return recreator.canBeLost() ? new Reader(near) : store.reader(cacheId, near);
     }
 
-    /** A reader that reopens itself after the cache was recreated. */
-    private final class Reader implements EntryReader {
-        private record Current(long cacheId, EntryReader reader) {}
+    private record OpenReader(long cacheId, EntryReader reader) implements StoreCacheHandle.Resources {
+        @Override
+        public void close() {
+            reader.close();
+        }
+    }
 
+    /** A reader that reopens itself after the cache was recreated. Extends the handle to save an indirection on each hit. */
+    private final class Reader extends StoreCacheHandle<OpenReader> implements EntryReader {
         private final @Nullable NearBounds near;
-        private volatile Current current;
 
         Reader(@Nullable NearBounds near) {
             this.near = near;
-            this.current = opened(recreator.id());
-        }
-
-        private Current opened(long cacheId) {
-            return new Current(cacheId, store.reader(cacheId, near));
+            var unused = now();
         }
 
         private EntryReader now() {
-            Current known = current;
-            return known.cacheId == recreator.id() ? known.reader : reopen();
+            OpenReader known = current();
+            return known != null && known.cacheId == recreator.id() ? known.reader : reopen(this::open).reader;
         }
 
-        private synchronized EntryReader reopen() {
-            long now = recreator.id();
-            if (current.cacheId != now) {
-                current.reader.close();
-                current = opened(now);
-            }
-            return current.reader;
+        private OpenReader open(@Nullable OpenReader known) {
+            long id = recreator.id();
+            return known != null && known.cacheId == id ? known : new OpenReader(id, store.reader(id, near));
         }
 
         @Override
@@ -266,12 +258,8 @@ final class StoreView implements CacheStore {
 
         @Override
         public long copyHits() {
-            return current.reader.copyHits();
-        }
-
-        @Override
-        public synchronized void close() {
-            current.reader.close();
+            OpenReader known = current();
+            return known == null ? 0 : known.reader.copyHits();
         }
     }
 

@@ -23,6 +23,7 @@ import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreCacheHandle;
 import io.concordcache.raft.store.StoreException;
 import java.time.Duration;
 import org.hibernate.cache.CacheException;
@@ -37,8 +38,10 @@ import org.slf4j.Logger;
 public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSupport {
     private static final Logger LOG = Log.of(BaseRegion.class);
     /** The open cache with its reader and writer, which are replaced together if the cache is recreated. */
-    private record OpenCache(long cacheId, RegionReader reader, RegionWriter writer, boolean isMember) {
-        void close() {
+    private record OpenCache(long cacheId, RegionReader reader, RegionWriter writer, boolean isMember)
+            implements StoreCacheHandle.Resources {
+        @Override
+        public void close() {
             reader.close();
             writer.close();
         }
@@ -53,9 +56,9 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
     private final String cacheName;
     private final RegionCounters counters = new RegionCounters();
 
-    private volatile @Nullable OpenCache opened;
+    private final StoreCacheHandle<OpenCache> handle = new StoreCacheHandle<>();
 
-    /** Null until the first attempt to open, because the store's settings are loaded in the background. Guarded by this. */
+    /** Null until the first attempt to open, because the store's settings are loaded in the background. Guarded by the handle. */
     private @Nullable RegionConfiguration configuration;
 
     public BaseRegion(RegionContext context, String name, RegionSettings.Kind kind) {
@@ -85,7 +88,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
 
     @Override
     public final boolean isOpen() {
-        return opened != null;
+        return handle.current() != null;
     }
 
     /** Returns whether the region may be read and filled now. */
@@ -94,17 +97,8 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
     }
 
     private OpenCache opened() {
-        OpenCache known = opened;
-        return known == null ? openNow() : known;
-    }
-
-    private synchronized OpenCache openNow() {
-        OpenCache known = opened;
-        if (known == null) {
-            known = findOrCreate();
-            opened = known;
-        }
-        return known;
+        OpenCache known = handle.current();
+        return known != null ? known : handle.reopen(now -> now != null ? now : findOrCreate());
     }
 
     private OpenCache findOrCreate() {
@@ -117,7 +111,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
         if (existing == null) {
             existing = create(request.definition());
         }
-        if (opened == null && !existing.definition().equals(request.definition())) {
+        if (!isOpen() && !existing.definition().equals(request.definition())) {
             apply(request, existing);
         }
         NearBounds copies =
@@ -197,21 +191,19 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
     }
 
     @Override
-    public synchronized void reopen() {
-        OpenCache before = opened;
-        if (before == null) {
-            opened = findOrCreate();
-            return;
-        }
-        OpenCache now = findOrCreate();
-        if (now.cacheId == before.cacheId) {
-            now.close();
-        } else {
-            store().regionRecreated();
-            opened = now;
-            before.close();
-            LOG.warn("Region {} was destroyed and has been recreated", context.qualify(name));
-        }
+    public void reopen() {
+        var unused = handle.reopen(before -> {
+            OpenCache now = findOrCreate();
+            if (before != null && now.cacheId == before.cacheId) {
+                now.close();
+                return before;
+            }
+            if (before != null) {
+                store().regionRecreated();
+                LOG.warn("Region {} was destroyed and has been recreated", context.qualify(name));
+            }
+            return now;
+        });
     }
 
     public final RegionContext context() {
@@ -326,10 +318,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
     @Override
     public final void destroy() {
         counters.close();
-        OpenCache ending = opened;
-        if (ending != null) {
-            ending.close();
-        }
+        handle.close();
     }
 
     @Override

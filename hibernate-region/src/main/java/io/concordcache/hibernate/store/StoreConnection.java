@@ -21,6 +21,7 @@ import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.StoreCacheHandle;
 import io.concordcache.raft.store.StoreException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -233,8 +234,7 @@ public final class StoreConnection implements AutoCloseable {
         try {
             return read.get();
         } catch (StoreException e) {
-            if (e instanceof RequestRejectedException rejected
-                    && rejected.reason() == RequestRejectedException.Reason.NO_SUCH_CACHE) {
+            if (StoreCacheHandle.isMissing(e)) {
                 reopenLater(region);
             } else {
                 warn("Region " + region.getName() + " cannot be read; sessions read from the database instead", e);

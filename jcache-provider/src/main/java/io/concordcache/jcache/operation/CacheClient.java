@@ -18,6 +18,7 @@ import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreCacheHandle;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Succession;
@@ -235,8 +236,7 @@ public final class CacheClient {
     }
 
     private RuntimeException translate(StoreException failure) {
-        if (failure instanceof RequestRejectedException rejected
-                && rejected.reason() == RequestRejectedException.Reason.NO_SUCH_CACHE) {
+        if (StoreCacheHandle.isMissing(failure)) {
             gone.run();
         }
         return ExceptionTranslator.translate(failure, cacheName);

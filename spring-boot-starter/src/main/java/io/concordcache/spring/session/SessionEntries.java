@@ -18,6 +18,7 @@ import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreCacheHandle;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.Arrays;
@@ -26,8 +27,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -54,8 +53,10 @@ final class SessionEntries implements AutoCloseable {
         }
     }
 
-    private record Opened(long cacheId, EntryReader reader, CacheStore.Subscription subscription) {
-        void close() {
+    private record Opened(long cacheId, EntryReader reader, CacheStore.Subscription subscription)
+            implements StoreCacheHandle.Resources {
+        @Override
+        public void close() {
             subscription.close();
             reader.close();
         }
@@ -65,13 +66,9 @@ final class SessionEntries implements AutoCloseable {
     private final SessionSettings settings;
     private final ChangeListener listener;
 
-    /** Guards changes of the fields below. Two subscriptions at once would deliver events twice. */
-    private final ReentrantLock lock = new ReentrantLock();
-
+    private final StoreCacheHandle<Opened> handle = new StoreCacheHandle<>();
     private volatile @Nullable CacheStore store;
-    private volatile @Nullable Opened opened;
     private volatile boolean wasOpened;
-    private volatile boolean isClosed;
 
     /** @param opener waits for the store; called at first use */
     SessionEntries(Supplier<CacheStore> opener, SessionSettings settings, ChangeListener listener) {
@@ -103,7 +100,7 @@ final class SessionEntries implements AutoCloseable {
     }
 
     private @Nullable Opened lookUp() {
-        Opened before = opened;
+        Opened before = handle.current();
         List<CacheInfo> caches = store().caches();
         long id = caches.stream()
                 .filter(info -> info.definition().name().equals(settings.cache()))
@@ -113,16 +110,13 @@ final class SessionEntries implements AutoCloseable {
         if (id == (before == null ? 0 : before.cacheId)) {
             return before;
         }
-        acquireLock();
-        try {
-            Opened now = opened;
+        return handle.tryReopen(store().operationTimeout(), now -> {
             if (now != null && !now.equals(before)) {
                 return now; // another thread may have seen a later state
             }
             if (now != null) {
-                opened = null;
-                now.close();
-                if (caches.stream().noneMatch(info -> info.id() <= now.cacheId)) {
+                handle.discard(); // two subscriptions at once would deliver events twice
+                if (StoreCacheHandle.mayBeLost(now.cacheId, caches)) {
                     store().onLogReset();
                 }
                 LOG.warn(
@@ -130,31 +124,14 @@ final class SessionEntries implements AutoCloseable {
                         settings.cache());
             }
             return id == 0 ? null : subscribe(id);
-        } finally {
-            lock.unlock();
-            if (isClosed) {
-                close();
-            }
-        }
+        });
     }
 
     private Opened subscribe(long id) {
         CacheStore.Subscription subscription = store().subscribe(id, listener);
         Opened now = new Opened(id, store().reader(id, settings.near()), subscription);
-        opened = now;
         wasOpened = true;
         return now;
-    }
-
-    private void acquireLock() {
-        try {
-            if (!lock.tryLock(store().operationTimeout().toNanos(), TimeUnit.NANOSECONDS)) {
-                throw new StoreUnavailableException("timed out while another thread opened the cache");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StoreUnavailableException("interrupted while another thread opened the cache", e);
-        }
     }
 
     /** Looks the cache up first, because only creating it needs the admin role. */
@@ -170,7 +147,7 @@ final class SessionEntries implements AutoCloseable {
     /** @param finder supplies the cache if none is open or the open one was destroyed */
     private <T> T call(Supplier<@Nullable Opened> finder, Function<Opened, T> operation, T withoutCache) {
         try {
-            Opened now = opened;
+            Opened now = handle.current();
             for (int attempt = 0; attempt < 3; attempt++) {
                 if (now == null && (now = finder.get()) == null) {
                     break;
@@ -178,7 +155,7 @@ final class SessionEntries implements AutoCloseable {
                 try {
                     return operation.apply(now);
                 } catch (RequestRejectedException e) {
-                    if (e.reason() != RequestRejectedException.Reason.NO_SUCH_CACHE) {
+                    if (!StoreCacheHandle.isMissing(e)) {
                         throw e;
                     }
                     now = null;
@@ -300,7 +277,7 @@ final class SessionEntries implements AutoCloseable {
      * read.
      */
     void send(Write write) {
-        Opened now = opened;
+        Opened now = handle.current();
         try {
             if (now != null) {
                 Command.Write command = write.of(now.cacheId);
@@ -330,16 +307,6 @@ final class SessionEntries implements AutoCloseable {
     /** Does not block: a thread that is opening the cache closes it afterwards. */
     @Override
     public void close() {
-        isClosed = true;
-        if (lock.tryLock()) {
-            try {
-                Opened now = opened;
-                if (now != null) {
-                    now.close();
-                }
-            } finally {
-                lock.unlock();
-            }
-        }
+        handle.close();
     }
 }
