@@ -3,10 +3,10 @@ package io.concordcache.spring.cache;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.GuardedLoad;
-import java.util.Map;
+import io.concordcache.transactions.InFlightLoads;
+import io.concordcache.transactions.InFlightLoads.Flight;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -25,7 +25,9 @@ final class AsyncLoadCoordinator {
 
     private final SpringCache cache;
     private final Executor pool;
-    private final Map<Object, InFlightLoad> flights = new ConcurrentHashMap<>();
+
+    /** A flight's result is the loader's completed future, or null if it has no outcome for others. */
+    private final InFlightLoads<GuardedLoad> flights = new InFlightLoads<>();
 
     /**
      * One call.
@@ -41,20 +43,6 @@ final class AsyncLoadCoordinator {
             BooleanSupplier isRolledBack,
             Executor executor,
             BiConsumer<@Nullable Object, RuntimeException> onStoreFailure) {}
-
-    private static final class InFlightLoad {
-        final GuardedLoad load;
-
-        /** Completes with the loader's completed future, or with null if it has no outcome for others. */
-        final CompletableFuture<@Nullable CompletableFuture<?>> ended = new CompletableFuture<>();
-
-        /** The loading thread, until the loader has returned its future. */
-        volatile @Nullable Thread owner = Thread.currentThread();
-
-        InFlightLoad(GuardedLoad load) {
-            this.load = load;
-        }
-    }
 
     AsyncLoadCoordinator(SpringCache cache, Executor pool) {
         this.cache = cache;
@@ -88,21 +76,22 @@ final class AsyncLoadCoordinator {
         if (hit != null) {
             return CompletableFuture.<@Nullable Object>completedFuture(hit.get());
         }
-        InFlightLoad mine = new InFlightLoad(cache.load(call.key, call.transaction, request -> request.begin(null)));
-        InFlightLoad other = mine.load.isPrivate() ? null : flights.putIfAbsent(call.key, mine);
-        if (other == null || Thread.currentThread().equals(other.owner)) {
+        Flight<GuardedLoad> mine =
+                flights.newFlight(call.key, cache.load(call.key, call.transaction, request -> request.begin(null)));
+        Flight<GuardedLoad> other = mine.load().isPrivate() ? null : mine.register();
+        if (other == null || other.isOnCurrentThread()) {
             return runLoader(call, mine);
         }
-        if (!other.load.isShareable()) {
-            flights.replace(call.key, other, mine);
+        if (!other.load().isShareable()) {
+            mine.supersede(other);
             return runLoader(call, mine);
         }
-        return other.ended
+        return other.result()
                 .copy()
                 .completeOnTimeout(null, MAX_WAIT_SECONDS, TimeUnit.SECONDS)
                 .thenComposeAsync(
-                        outcome -> {
-                            if (outcome == null) {
+                        result -> {
+                            if (!(result instanceof CompletableFuture<?> outcome)) {
                                 return runLoader(call, mine);
                             }
                             ValueWrapper copy = cache.find(call.key, call.transaction);
@@ -113,51 +102,45 @@ final class AsyncLoadCoordinator {
                         pool);
     }
 
-    private CompletableFuture<@Nullable Object> runLoader(Call call, InFlightLoad mine) {
+    private CompletableFuture<@Nullable Object> runLoader(Call call, Flight<GuardedLoad> mine) {
         CompletableFuture<?> loading;
         try {
             // A load that ended between this call's miss and now has left its value.
             ValueWrapper hit = cache.peek(call.key, call.transaction);
             if (hit != null) {
-                finish(call, mine, null);
+                mine.complete(null, null);
                 return CompletableFuture.<@Nullable Object>completedFuture(hit.get());
             }
             loading = call.loader.get().copy();
         } catch (RuntimeException | Error e) {
-            finish(call, mine, null);
+            mine.complete(null, null);
             throw e;
         } finally {
-            mine.owner = null;
+            mine.detachThread();
         }
         return loading.whenComplete((value, failure) -> {
                     if (failure != null) {
                         // One caller's cancellation is not another's failure.
-                        finish(call, mine, Causes.of(failure) instanceof CancellationException ? null : loading);
+                        mine.complete(Causes.of(failure) instanceof CancellationException ? null : loading, null);
                     }
                 })
                 .<@Nullable Object>thenApplyAsync(value -> store(call, mine, value), call.executor);
     }
 
-    private @Nullable Object store(Call call, InFlightLoad mine, @Nullable Object value) {
+    private @Nullable Object store(Call call, Flight<GuardedLoad> mine, @Nullable Object value) {
         try {
             if (!call.isRolledBack.getAsBoolean()) {
-                cache.store(mine.load, value);
+                cache.store(mine.load(), value);
             }
         } catch (RuntimeException e) {
             call.onStoreFailure.accept(value, e);
         } finally {
-            finish(
-                    call,
-                    mine,
+            mine.complete(
                     call.isRolledBack.getAsBoolean()
                             ? null
-                            : CompletableFuture.<@Nullable Object>completedFuture(value));
+                            : CompletableFuture.<@Nullable Object>completedFuture(value),
+                    null);
         }
         return value;
-    }
-
-    private void finish(Call call, InFlightLoad flight, @Nullable CompletableFuture<?> outcome) {
-        flights.remove(call.key, flight);
-        flight.ended.complete(outcome);
     }
 }
