@@ -30,7 +30,7 @@ public final class ConcordFailureAnalyzer implements FailureAnalyzer {
         int end = message.indexOf(REMEDY);
         String what = end < 0 ? message : message.substring(0, end);
         String remedy = end < 0
-                ? message.startsWith("no server of ")
+                ? cause instanceof StartException start && start.isNoServer()
                         ? "Start the servers, correct concord.servers, or set concord.start-without-servers=true."
                         : "Change the properties concord.* of the application."
                 : sentence(message.substring(end + REMEDY.length()));

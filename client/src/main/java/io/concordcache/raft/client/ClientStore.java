@@ -195,7 +195,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
                 return store;
             }
             store.close();
-            throw new StartException(
+            throw StartException.noServer(
                     "no server of " + settings.servers() + " serves the cluster '" + settings.clusterName()
                             + "' within " + settings.operationTimeout().toMillis() + " ms: " + e.getMessage(),
                     e);

@@ -72,8 +72,10 @@ final class ServerSelector {
                 throw new StartException("cannot use the servers " + settings.servers() + ": " + why);
             }
             if (deadline - System.nanoTime() < 2 * RETRY_PAUSE.toNanos()) {
-                throw new StartException("no server of " + settings.servers() + " responds within "
-                        + settings.operationTimeout().toMillis() + " ms: " + why);
+                throw StartException.noServer(
+                        "no server of " + settings.servers() + " responds within "
+                                + settings.operationTimeout().toMillis() + " ms: " + why,
+                        null);
             }
             LockSupport.parkNanos(RETRY_PAUSE.toNanos());
         }

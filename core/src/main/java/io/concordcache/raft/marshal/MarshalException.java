@@ -39,7 +39,7 @@ public final class MarshalException extends RuntimeException {
     }
 
     /** Returns whether the class filter caused this exception. */
-    boolean isRefusal() {
+    public boolean isRefusal() {
         return kind == Kind.REFUSAL;
     }
 

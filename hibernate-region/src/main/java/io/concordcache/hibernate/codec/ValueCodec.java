@@ -187,9 +187,8 @@ public final class ValueCodec {
             return Bytes.wrap(out.toBytes());
         } catch (MarshalException e) {
             if (isNewWarning(region + e.getMessage())) {
-                String hint = String.valueOf(e.getMessage()).contains(ClassFilter.SETTING)
-                        ? " (for Hibernate, set " + RegionSettings.PREFIX + "serialization-allow)"
-                        : "";
+                String hint =
+                        e.isRefusal() ? " (for Hibernate, set " + RegionSettings.PREFIX + "serialization-allow)" : "";
                 LOG.warn("A value of region {} is not cached: {}{}", region, e.getMessage(), hint);
             }
             return null;
