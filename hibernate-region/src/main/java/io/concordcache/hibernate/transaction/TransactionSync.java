@@ -1,16 +1,11 @@
 package io.concordcache.hibernate.transaction;
 
-import io.concordcache.hibernate.config.RegionSettings;
-import io.concordcache.hibernate.store.Outbox;
 import io.concordcache.hibernate.store.RegionHandle;
-import io.concordcache.hibernate.store.RegionRecovery;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Slot;
-import io.concordcache.raft.store.StoreException;
-import io.concordcache.raft.store.StoreUnavailableException;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import java.util.ArrayList;
@@ -22,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.hibernate.SessionEventListener;
 import org.hibernate.cache.CacheException;
@@ -44,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionSync implements CacheTransactionSynchronization {
     private final SharedSessionContractImplementor session;
     private final StoreConnection store;
+    private final TransactionLock lock;
     private final Map<LockTarget, Optional<Bytes>> items = new LinkedHashMap<>();
     /** The state of entities that the transaction inserted, then refreshed, and has not changed since. */
     private final Map<LockTarget, Bytes> refreshed = new HashMap<>();
@@ -57,12 +52,6 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     /** Created on first use. */
     private @Nullable SessionReads reads;
-
-    /**
-     * Set once the transaction continues without a lock because the store was unavailable. No further locks are
-     * acquired.
-     */
-    private RegionRecovery.@Nullable UnlockedWrite unlocked;
 
     private final SharedTransaction.JtaRegistry<TransactionSync> jtaTransactions;
     private SharedTransaction<TransactionSync> own;
@@ -81,11 +70,6 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     private @Nullable String nativeSql;
     private boolean isRegistered;
     private boolean observesFlushes;
-    private @Nullable LockId lock;
-    /** The store's generation when the lock was first requested. */
-    private long lockGeneration;
-
-    private long lockedAtNanos;
 
     public TransactionSync(
             SharedSessionContractImplementor session,
@@ -93,6 +77,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             SharedTransaction.JtaRegistry<TransactionSync> jtaTransactions) {
         this.session = session;
         this.store = store;
+        this.lock = new TransactionLock(session, store, this::allLocks, wholeRegions);
         this.jtaTransactions = jtaTransactions;
         this.own = new SharedTransaction<>(store.now());
     }
@@ -118,7 +103,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     @Override
     public void transactionJoined() {
-        if (lock != null || unlocked != null) {
+        if (lock.needsRelease()) {
             complete(true); // earlier work whose completion was never reported
         }
         resetReads();
@@ -135,9 +120,9 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             deferredLoads.beforeCompletion();
         }
         if (hasWritten && hasChanged()) {
-            lockOrProceed(allLocks());
-        } else if (hasChanged()) {
-            lockIfAvailable();
+            lock.acquireOrProceed(allLocks());
+        } else if (hasChanged() && !lock.tryAcquire()) {
+            complete(false);
         }
     }
 
@@ -145,21 +130,6 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         List<LockTarget> places = new ArrayList<>(items.keySet());
         places.addAll(spaces);
         return new LockRequest(places, wholeRegions);
-    }
-
-    /** Locks for a transaction that has changed nothing, and therefore commits in any case. */
-    private void lockIfAvailable() {
-        LockId id = store.newLockId();
-        try {
-            acquire(id, allLocks());
-            lock = id;
-        } catch (StoreException e) {
-            if (!(e instanceof StoreUnavailableException)) {
-                store.abandon(id);
-            }
-            store.clearLater(allLocks().regions()); // a refresh may follow a change outside Hibernate
-            complete(false);
-        }
     }
 
     /** Returns the native query whose rows Hibernate may be reading, or null if it reads those of its own SQL. */
@@ -196,7 +166,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         try {
             locking.run();
             if (!locks.keys().isEmpty() || !locks.wholeRegions().isEmpty()) {
-                lockOrProceed(locks);
+                lock.acquireOrProceed(locks);
             }
             if (hasWritten) {
                 registerForCompletion();
@@ -232,14 +202,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     /** Returns whether a stateless session without a transaction still has the lock of an earlier write, which may expire during the next. */
     private boolean isLeftOver() {
-        return lock != null
-                && !isStateful()
-                && !isRegistered
-                && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lockedAtNanos) > timeoutMillis() / 2;
-    }
-
-    private long timeoutMillis() {
-        return session.getFactory().getCache().getRegionFactory().getTimeout();
+        return !isStateful() && !isRegistered && lock.isHalfExpired();
     }
 
     @Override
@@ -365,7 +328,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             collected.wholeRegions().add(region);
         } else {
             try {
-                lockOrProceed(new LockRequest(List.of(), Set.of(region)));
+                lock.acquireOrProceed(new LockRequest(List.of(), Set.of(region)));
             } catch (CacheException e) {
                 revert(() -> wholeRegions.remove(region));
                 throw e;
@@ -405,7 +368,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
             return;
         }
         try {
-            lockOrProceed(new LockRequest(List.of(place), Set.of()));
+            lock.acquireOrProceed(new LockRequest(List.of(place), Set.of()));
         } catch (CacheException e) {
             revert(() -> {
                 items.remove(place);
@@ -467,72 +430,6 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         }
     }
 
-    private void lockOrProceed(LockRequest request) {
-        if (unlocked != null) {
-            proceedUnlocked(request);
-            return;
-        }
-        boolean isFirst = lock == null;
-        LockId id = lock == null ? store.newLockId() : lock;
-        lock = id;
-        if (isFirst) {
-            lockGeneration = store.generation();
-            lockedAtNanos = System.nanoTime();
-        }
-        try {
-            acquire(id, request);
-            long generation = store.generation();
-            if (!isFirst && generation != lockGeneration) {
-                acquire(id, allLocks()); // a restarted store knows only the keys of the last request
-                lockGeneration = generation;
-            }
-        } catch (StoreException e) {
-            if (isFirst) {
-                lock = null;
-                // In an outage every writer gets here at once, so retry the release only if the lock may be held.
-                if (!(e instanceof StoreUnavailableException)) {
-                    store.abandon(id);
-                }
-            }
-            store.checkMayCommitUnlocked(e);
-            // Abandoning the lock also gives up all the keys that it already held.
-            proceedUnlocked(allLocks());
-            if (!isFirst) {
-                store.abandon(id);
-            }
-        }
-    }
-
-    private void acquire(LockId id, LockRequest request) {
-        long began = System.nanoTime();
-        try {
-            wholeRegions.addAll(request.acquire(store, id, timeoutMillis()));
-        } finally {
-            request.regions().forEach(region -> region.recordWaitSince(began));
-        }
-    }
-
-    private void proceedUnlocked(LockRequest request) {
-        Outbox outbox = store.outbox();
-        if (outbox != null) {
-            writeTo(outbox, request);
-        }
-        if (unlocked == null) {
-            unlocked = store.beginUnlockedWrite();
-        }
-        unlocked.addRegions(request.regions());
-    }
-
-    private void writeTo(Outbox outbox, LockRequest request) {
-        if (!session.isTransactionInProgress()) {
-            throw new CacheException(
-                    "the second-level cache did not acknowledge this change, and the outbox cannot record it without a"
-                            + " transaction; retry in a transaction (setting " + RegionSettings.PREFIX
-                            + "on-unavailable)");
-        }
-        outbox.write(session, request.toOutboxItems());
-    }
-
     /** Arranges to release the locks when a transaction that this session does not own completes. */
     private void registerForCompletion() {
         if (ownsTransaction || isRegistered || !session.isTransactionInProgress()) {
@@ -557,7 +454,8 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     }
 
     private void complete(boolean successful) {
-        if (lock != null && unlocked == null) {
+        LockId held = lock.heldId();
+        if (held != null) {
             List<StoreConnection.WrittenValue> written = new ArrayList<>();
             if (successful) {
                 items.forEach((place, value) -> {
@@ -569,7 +467,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
                 });
             }
             store.unlock(
-                    lock,
+                    held,
                     written,
                     spaces.stream()
                             .filter(place -> place.region().isOpen())
@@ -577,11 +475,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
                             .toList(),
                     allLocks().regions());
         }
-        if (unlocked != null) {
-            unlocked.complete();
-        }
-        lock = null;
-        unlocked = null;
+        lock.reset();
         items.clear();
         refreshed.clear();
         wholeRegions.clear();
