@@ -33,7 +33,7 @@ public final class AnnotationSupport {
 
     /** Returns the load timestamp of a source that is as old as the mark, or current if that is null, and at least as old as the age. */
     public long stampAt(@Nullable LoadMark mark, Duration age) {
-        return open.client.backdated(mark == null ? open.client.loadStamp() : cache.stampAt(mark), age);
+        return open.client.backdated(mark == null ? open.client.loadStamp() : open.explicitLoads.stampAt(mark), age);
     }
 
     /** Returns the mark of an earlier {@link System#nanoTime}. */
@@ -42,7 +42,7 @@ public final class AnnotationSupport {
     }
 
     public Load<Object> beginLoadAt(Object key, long stamp) {
-        return cache.beginLoadAt(key, stamp);
+        return open.explicitLoads.beginLoadAt(key, stamp);
     }
 
     /** Like {@link Load#prepare}, but the action does not call the cache writer. */

@@ -62,6 +62,7 @@ final class CacheComponents<K, V> {
     final ProcessorPath<K, V> processors;
     final EventDispatcher<K, V> events;
     final AsyncOperations<K, V> async;
+    final ExplicitLoads<K, V> explicitLoads;
     final CacheStatistics statistics;
     final boolean isPartitioned;
 
@@ -142,6 +143,7 @@ final class CacheComponents<K, V> {
         beans = new CacheBeans(manager.getURI(), name);
         enableStatistics(statistics.isEnabled());
         enableManagement(orElse(settings.management(), configuration.isManagementEnabled()));
+        explicitLoads = new ExplicitLoads<>(this, manager.node().store(), manager.isFirstOpening(name) ? cacheId : 0);
     }
 
     /** Registers all listeners or none: if one fails, the cache is not opened. */

@@ -4,7 +4,6 @@ import io.concordcache.jcache.event.EventDispatcher;
 import io.concordcache.jcache.management.CacheStatistics;
 import io.concordcache.jcache.operation.CacheClient;
 import io.concordcache.jcache.operation.EntryCodec;
-import io.concordcache.jcache.operation.ExceptionTranslator;
 import io.concordcache.jcache.operation.LoadCounters;
 import io.concordcache.jcache.operation.ProcessorPath;
 import io.concordcache.jcache.operation.ReadPath;
@@ -14,15 +13,12 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command.Returning;
 import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.Tracing;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,7 +38,6 @@ import javax.cache.processor.EntryProcessor;
 import javax.cache.processor.EntryProcessorException;
 import javax.cache.processor.EntryProcessorResult;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * A JSR-107 {@link Cache} backed by the replicated store. Every operation is linearizable; {@code putAll},
@@ -70,14 +65,9 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     /** The TTL of an entry that never expires. */
     public static final Duration ETERNAL = Duration.ofSeconds(Long.MAX_VALUE);
 
-    private static final Logger LOG = Log.of(ConcordCache.class);
-
     private final ConcordCacheManager manager;
     private final DeferredInvalidations deferred;
     private final String name;
-
-    /** The timestamp of the cache's creation, or 0 if this manager has opened a cache of this name before. */
-    private final long createdStamp;
 
     private final CacheComponents<K, V> open;
     private final EntryCodec<K, V> binding;
@@ -95,7 +85,6 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         this.deferred = manager.deferred();
         this.name = info.definition().name();
         open = new CacheComponents<>(this, manager, info, configuration, objects);
-        createdStamp = manager.isFirstOpening(name) ? info.id() : 0;
         binding = open.binding;
         reads = open.reads;
         writes = open.writes;
@@ -109,7 +98,6 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         this.manager = manager;
         this.deferred = manager.deferred();
         this.name = name;
-        createdStamp = 0;
         open = null;
         binding = null;
         reads = null;
@@ -203,30 +191,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     @Override
     public void loadAll(
             Set<? extends K> keys, boolean replaceExistingValues, @Nullable CompletionListener completionListener) {
-        open.checkOpen();
-        Objects.requireNonNull(keys, "the set of keys is null");
-        Set<K> copy = new HashSet<>(keys);
-        copy.forEach(key -> Objects.requireNonNull(key, "a key is null"));
-        Runnable load = replaceExistingValues ? () -> open.loads.reload(copy) : () -> open.loads.loadAbsent(copy);
-        open.async.loadAll(copy, load, failure -> report(failure, completionListener));
-    }
-
-    private void report(@Nullable Throwable failure, @Nullable CompletionListener listener) {
-        if (failure == null) {
-            if (listener != null) {
-                listener.onCompletion();
-            }
-            return;
-        }
-        if (listener == null) {
-            LOG.warn("loadAll of cache '{}' failed, and no CompletionListener was given", name, failure);
-        } else {
-            listener.onException(
-                    failure instanceof CacheLoaderException known
-                            ? known
-                            : new CacheLoaderException("loadAll failed", failure));
-        }
-        var unused = ExceptionTranslator.userCause(failure);
+        open.explicitLoads.loadAll(keys, replaceExistingValues, completionListener);
     }
 
     /** Runs a call, in a span if tracing is enabled. */
@@ -507,7 +472,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
      * @throws IllegalArgumentException if {@code sourceAge} is negative
      */
     public Load<V> beginLoad(K key, Duration sourceAge) {
-        return beginLoadAt(key, open.client.backdated(open.client.loadStamp(), sourceAge));
+        return open.explicitLoads.beginLoadAt(key, open.client.backdated(open.client.loadStamp(), sourceAge));
     }
 
     /**
@@ -515,22 +480,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
      * key was written since. The mark may predate the cache.
      */
     public Load<V> beginLoadSince(K key, LoadMark mark) {
-        return beginLoadAt(key, stampAt(mark));
-    }
-
-    final long stampAt(LoadMark mark) {
-        long now = open.client.loadStamp();
-        // Both are safe lower bounds. A client's timestamp may lag by seconds, and the clock has only millisecond
-        // resolution.
-        long then = Math.max(
-                mark.stampOf(manager.node().store(), open.client.cacheId()), open.client.backdated(now, mark::age));
-        return Math.min(now, Math.max(then, createdStamp));
-    }
-
-    final Load<V> beginLoadAt(K key, long stamp) {
-        open.checkOpen();
-        Bytes bytes = binding.key(key);
-        return load(key, bytes, stamp, value -> open.loads.store(bytes, value, stamp));
+        return open.explicitLoads.beginLoadAt(key, open.explicitLoads.stampAt(mark));
     }
 
     /**
@@ -541,22 +491,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
      */
     public Load<V> beginReload(K key, Duration sourceAge) {
         checkOpen(key);
-        Bytes bytes = binding.key(key);
-        long stamp = open.client.backdated(open.client.fenceLoads(List.of(bytes)), sourceAge);
-        return load(key, bytes, stamp, value -> open.loads.replace(Map.of(bytes, value), stamp) > 0);
-    }
-
-    private Load<V> load(K key, Bytes bytes, long stamp, Predicate<Bytes> withoutWriter) {
-        return new Load<>(
-                value -> {
-                    Bytes stored = binding.value(value);
-                    return () -> storeLoaded(
-                            key,
-                            () -> writes.writesThrough()
-                                    ? writes.writeLoaded(key, value, stored, stamp)
-                                    : withoutWriter.test(stored));
-                },
-                () -> open.client.isAbsentSince(bytes, stamp));
+        return open.explicitLoads.beginReload(key, sourceAge);
     }
 
     /** Counts as a put. */

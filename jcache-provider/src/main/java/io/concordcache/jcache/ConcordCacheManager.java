@@ -3,7 +3,6 @@ package io.concordcache.jcache;
 import io.concordcache.jcache.async.AsyncThreads;
 import io.concordcache.jcache.management.CacheBeans;
 import io.concordcache.jcache.operation.ExceptionTranslator;
-import io.concordcache.jcache.operation.ExpiryEvaluator;
 import io.concordcache.jcache.operation.UserCallbackFactory;
 import io.concordcache.raft.config.CacheNames;
 import io.concordcache.raft.config.CacheSettings;
@@ -12,18 +11,15 @@ import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.config.ManagerUri;
 import io.concordcache.raft.config.SettingsHolder;
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.node.NodeRegistry;
-import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreHolder;
-import io.concordcache.raft.store.Tracing;
 import java.lang.ref.Cleaner;
 import java.lang.reflect.Type;
 import java.net.URI;
@@ -48,11 +44,9 @@ import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
 import javax.cache.configuration.Configuration;
-import javax.cache.configuration.FactoryBuilder;
 import javax.cache.configuration.MutableConfiguration;
 import javax.cache.expiry.Duration;
 import javax.cache.expiry.EternalExpiryPolicy;
-import javax.cache.expiry.ExpiryPolicy;
 import javax.cache.expiry.ModifiedExpiryPolicy;
 import javax.cache.spi.CachingProvider;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +87,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private final Map<String, Set<Type>> declaredTypes = new ConcurrentHashMap<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final DeferredInvalidations deferred = new DeferredInvalidations(this);
+    private final CacheInstanceFactory instances = new CacheInstanceFactory(this);
 
     ConcordCacheManager(
             ConcordCachingProvider provider,
@@ -293,7 +288,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
                 CacheCreator creation = creator(cacheName);
                 CacheInfo info = translatingFailures(cacheName, () -> creation.create(request));
                 supersede(cacheName);
-                ConcordCache<K, V> cache = cache(info, complete, objects);
+                ConcordCache<K, V> cache = instances.create(info, complete, objects);
                 if (byCode.isEternal()) {
                     expiringByCode.remove(cacheName);
                 } else {
@@ -478,64 +473,10 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             if (info == null) {
                 return null;
             }
-            ConcordCache<?, ?> cache = cache(info);
+            ConcordCache<?, ?> cache = instances.create(info);
             expiringByCode.remove(cacheName);
             register(cache.open(), info);
             return cache;
-        }
-    }
-
-    private ConcordCache<?, ?> cache(CacheInfo info) {
-        CacheDefinition definition = info.definition();
-        String name = definition.name();
-        if (!DefinitionTranslator.isByRule(definition)) {
-            throw new CacheException(
-                    "the cache '" + name + "' expires its entries " + DefinitionTranslator.expiryAttribute(definition)
-                            + ", which getCache cannot instantiate; call createCache with the cache's configuration");
-        }
-        String integration = definition.attributes().get(CacheProperty.CREATED_WITH);
-        if (integration != null) {
-            Log.of(ConcordCacheManager.class)
-                    .warn(
-                            "Cache '{}' was created with {}, but getCache opens it without a loader or writer. Call"
-                                    + " createCache with its configuration, which also opens an existing cache",
-                            name,
-                            integration);
-        }
-        ExpiryPolicy policy = RulePolicy.of(definition.expiry());
-        return cache(
-                info,
-                type(name, definition.attributes().get(DefinitionTranslator.KEY_TYPE)),
-                type(name, definition.attributes().get(DefinitionTranslator.VALUE_TYPE)),
-                policy);
-    }
-
-    private <K, V> ConcordCache<K, V> cache(CacheInfo info, Class<K> keyType, Class<V> valueType, ExpiryPolicy policy) {
-        ConcordConfiguration<K, V> configuration = ConcordConfiguration.of(
-                        new MutableConfiguration<K, V>().setTypes(keyType, valueType))
-                .withExpiryPolicy(new FactoryBuilder.SingletonFactory<>(policy));
-        return cache(
-                info,
-                configuration,
-                CacheCallbacks.of(ExpiryEvaluator.of(info.definition().expiry(), policy)));
-    }
-
-    private <K, V> ConcordCache<K, V> cache(
-            CacheInfo info, ConcordConfiguration<K, V> configuration, CacheCallbacks<K, V> objects) {
-        Tracing tracing = node().store().tracing();
-        return tracing == null
-                ? new ConcordCache<>(this, info, configuration, objects)
-                : TracedCache.of(this, info, configuration, objects, tracing);
-    }
-
-    private Class<?> type(String cacheName, @Nullable String typeName) {
-        try {
-            return typeName == null ? Object.class : Class.forName(typeName, false, loader);
-        } catch (ClassNotFoundException e) {
-            throw new CacheException(
-                    "the cache '" + cacheName + "' uses the type " + typeName
-                            + ", which the class loader of this cache manager cannot find",
-                    e);
         }
     }
 
@@ -566,7 +507,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
                 String name = info.definition().name();
                 if (!Objects.equals(openedIds.get(name), info.id())
                         && !Objects.equals(provider.closedCaches(uri).get(name), info.id())
-                        && opensCompletely(info.definition())) {
+                        && instances.opensCompletely(info.definition())) {
                     names.add(name);
                 }
             }
@@ -574,22 +515,6 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             Log.of(ConcordCacheManager.class).debug("The caches of the store cannot be listed", e);
         }
         return names;
-    }
-
-    /** Frameworks open every listed cache, and programs skip {@code createCache} for one, which would lose its loader or writer. */
-    private boolean opensCompletely(CacheDefinition definition) {
-        Map<String, String> attributes = definition.attributes();
-        try {
-            var unusedKey = type(definition.name(), attributes.get(DefinitionTranslator.KEY_TYPE));
-            var unusedValue = type(definition.name(), attributes.get(DefinitionTranslator.VALUE_TYPE));
-        } catch (CacheException e) {
-            return false; // a cache of another application
-        }
-        return attributes.containsKey(DefinitionTranslator.KEY_TYPE)
-                && !attributes.containsKey(CacheProperty.CREATED_WITH)
-                && DefinitionTranslator.isByRule(definition)
-                && !CacheDefinition.isReserved(definition.name())
-                && !(definition.isPartitioned() && store().metrics().member() != null);
     }
 
     /** Destroys a cache for all nodes, regardless of which one created it. Does nothing if there is no such cache. */

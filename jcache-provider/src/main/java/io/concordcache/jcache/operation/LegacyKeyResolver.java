@@ -134,34 +134,34 @@ public final class LegacyKeyResolver {
         if (anyMet) {
             all.addAll(legacyNames(names.get(0)));
         }
-        Map<Bytes, Entry> living = all.size() == 1 ? Map.of() : findExisting(all);
-        return living.isEmpty() ? stored : newest(living);
+        Map<Bytes, Entry> existing = all.size() == 1 ? Map.of() : findExisting(all);
+        return existing.isEmpty() ? stored : newest(existing);
     }
 
     private Map<Bytes, Entry> findExisting(Collection<Bytes> names) {
         List<Bytes> order = List.copyOf(names);
         List<@Nullable Entry> entries = client.getAllIfAllowed(order);
-        Map<Bytes, Entry> living = new LinkedHashMap<>();
+        Map<Bytes, Entry> existing = new LinkedHashMap<>();
         for (int i = 0; i < order.size(); i++) {
             Entry entry = entries.get(i);
             if (entry != null) {
-                living.put(order.get(i), entry);
+                existing.put(order.get(i), entry);
             }
         }
-        return living;
+        return existing;
     }
 
     /**
      * Returns the name of the newest entry and evicts the others, which would otherwise reappear when it is removed.
      */
-    private Bytes newest(Map<Bytes, Entry> living) {
-        Bytes newest = living.keySet().iterator().next();
-        for (Map.Entry<Bytes, Entry> each : living.entrySet()) {
-            if (each.getValue().version() > version(living, newest)) {
+    private Bytes newest(Map<Bytes, Entry> existing) {
+        Bytes newest = existing.keySet().iterator().next();
+        for (Map.Entry<Bytes, Entry> each : existing.entrySet()) {
+            if (each.getValue().version() > version(existing, newest)) {
                 newest = each.getKey();
             }
         }
-        for (Map.Entry<Bytes, Entry> each : living.entrySet()) {
+        for (Map.Entry<Bytes, Entry> each : existing.entrySet()) {
             if (!each.getKey().equals(newest)) {
                 client.evict(each.getKey(), each.getValue().version());
             }
@@ -169,8 +169,8 @@ public final class LegacyKeyResolver {
         return newest;
     }
 
-    private static long version(Map<Bytes, Entry> living, Bytes name) {
-        Entry entry = living.get(name);
+    private static long version(Map<Bytes, Entry> existing, Bytes name) {
+        Entry entry = existing.get(name);
         return entry == null ? 0 : entry.version();
     }
 
@@ -217,30 +217,30 @@ public final class LegacyKeyResolver {
                     }
                 }
             }
-            Map<Bytes, Entry> living = several.isEmpty() ? Map.of() : findExisting(several);
+            Map<Bytes, Entry> existing = several.isEmpty() ? Map.of() : findExisting(several);
             canonicalNames.forEach((name, first) -> {
-                if (!several.contains(name) || shouldReturn(name, first, living)) {
+                if (!several.contains(name) || shouldReturn(name, first, existing)) {
                     ahead.add(name);
                 }
             });
         }
 
         private boolean shouldReturn(Bytes name, Bytes first, Map<Bytes, Entry> all) {
-            Map<Bytes, Entry> living = new LinkedHashMap<>(all);
-            living.keySet()
+            Map<Bytes, Entry> existing = new LinkedHashMap<>(all);
+            existing.keySet()
                     .removeIf(each -> !each.equals(first) && !legacyNames(first).contains(each));
-            if (living.containsKey(first)) {
+            if (existing.containsKey(first)) {
                 // The canonical name has been or will be returned. A newer entry written by a 0.1 application is kept
                 // beside it.
-                living.forEach((other, entry) -> {
-                    if (entry.version() < version(living, first)) {
+                existing.forEach((other, entry) -> {
+                    if (entry.version() < version(existing, first)) {
                         client.evict(other, entry.version());
                     }
                 });
                 return name.equals(first);
             }
-            boolean only = living.size() == 1;
-            return !living.isEmpty() && newest(living).equals(name) && (returned.add(first) || only);
+            boolean only = existing.size() == 1;
+            return !existing.isEmpty() && newest(existing).equals(name) && (returned.add(first) || only);
         }
 
         @Override

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * Presents a cache's stored expiry rule as an {@link ExpiryPolicy}, for nodes that open the cache without a
  * configuration. Compared by value, like configurations.
  */
-final class RulePolicy implements ExpiryPolicy, Serializable {
+final class StoredExpiryPolicy implements ExpiryPolicy, Serializable {
     private static final long serialVersionUID = 1;
 
     private final @Nullable Duration onCreation;
     private final @Nullable Duration onAccess;
     private final @Nullable Duration onUpdate;
 
-    private RulePolicy(ExpiryRule rule) {
+    private StoredExpiryPolicy(ExpiryRule rule) {
         onCreation = duration(rule.onCreation());
         onAccess = duration(rule.onAccess());
         onUpdate = duration(rule.onUpdate());
@@ -34,7 +34,7 @@ final class RulePolicy implements ExpiryPolicy, Serializable {
 
     /** Returns the equivalent standard policy if there is one, since the cache was most likely configured with it. */
     static ExpiryPolicy of(ExpiryRule rule) {
-        RulePolicy shown = new RulePolicy(rule);
+        StoredExpiryPolicy shown = new StoredExpiryPolicy(rule);
         Duration time = shown.onCreation;
         if (time == null) {
             return shown;
@@ -83,7 +83,7 @@ final class RulePolicy implements ExpiryPolicy, Serializable {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof RulePolicy that && isEquivalentTo(that);
+        return other instanceof StoredExpiryPolicy that && isEquivalentTo(that);
     }
 
     @Override
