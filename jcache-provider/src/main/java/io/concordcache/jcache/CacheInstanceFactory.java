@@ -39,7 +39,7 @@ final class CacheInstanceFactory {
                             name,
                             integration);
         }
-        ExpiryPolicy policy = StoredExpiryPolicy.of(definition.expiry());
+        ExpiryPolicy policy = RulePolicy.of(definition.expiry());
         return create(
                 info,
                 type(name, definition.attributes().get(DefinitionTranslator.KEY_TYPE)),

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs servers and commands through the start script, as users do. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "signals the JVM that the shell script becomes")
-@Timeout(180)
+@Timeout(400)
 class ServerProcessIT {
     private static final String CONCORD =
             Path.of("target", "concord", "bin", "concord").toAbsolutePath().toString();

@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Presents a cache's stored expiry rule as an {@link ExpiryPolicy}, for nodes that open the cache without a
- * configuration. Compared by value, like configurations.
+ * configuration. Compared by value, like configurations. Do not rename it: serialized configurations contain its name.
  */
-final class StoredExpiryPolicy implements ExpiryPolicy, Serializable {
+final class RulePolicy implements ExpiryPolicy, Serializable {
     private static final long serialVersionUID = 1;
 
     private final @Nullable Duration onCreation;
     private final @Nullable Duration onAccess;
     private final @Nullable Duration onUpdate;
 
-    private StoredExpiryPolicy(ExpiryRule rule) {
+    private RulePolicy(ExpiryRule rule) {
         onCreation = duration(rule.onCreation());
         onAccess = duration(rule.onAccess());
         onUpdate = duration(rule.onUpdate());
@@ -34,7 +34,7 @@ final class StoredExpiryPolicy implements ExpiryPolicy, Serializable {
 
     /** Returns the equivalent standard policy if there is one, since the cache was most likely configured with it. */
     static ExpiryPolicy of(ExpiryRule rule) {
-        StoredExpiryPolicy shown = new StoredExpiryPolicy(rule);
+        RulePolicy shown = new RulePolicy(rule);
         Duration time = shown.onCreation;
         if (time == null) {
             return shown;
@@ -83,7 +83,7 @@ final class StoredExpiryPolicy implements ExpiryPolicy, Serializable {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof StoredExpiryPolicy that && isEquivalentTo(that);
+        return other instanceof RulePolicy that && isEquivalentTo(that);
     }
 
     @Override
