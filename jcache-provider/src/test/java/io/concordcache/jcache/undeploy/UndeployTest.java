@@ -3,7 +3,9 @@ package io.concordcache.jcache.undeploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.cluster.Jvm;
+import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
@@ -137,7 +139,11 @@ class UndeployTest {
         Path classes = root.resolve("WEB-INF/classes");
         List<Path> libraries = Stream.concat(
                         jars("ratis|caffeine|snakeyaml|slf4j|cache-api"),
-                        Stream.of(locationOf(CacheStore.class), locationOf(ConcordCachingProvider.class)))
+                        Stream.of(
+                                locationOf(CacheStore.class),
+                                locationOf(ClientStore.class),
+                                locationOf(MemberStore.class),
+                                locationOf(ConcordCachingProvider.class)))
                 .toList();
         for (Path each : libraries) {
             copy(
