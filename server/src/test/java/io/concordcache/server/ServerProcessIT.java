@@ -195,7 +195,7 @@ class ServerProcessIT {
 
     @Test
     @Tag("slow")
-    void anotherRatisVersionStopsAMemberAndWarnsAClient() throws Exception {
+    void anotherRatisVersionStopsAMemberButNoClient() throws Exception {
         String address = "127.0.0.1:" + freePorts(1).get(0);
         startServer("a", "a=" + address);
         try (DirectoryStream<Path> jars = Files.newDirectoryStream(installCopy().resolve("lib"), "ratis-common-*.jar");
@@ -214,7 +214,7 @@ class ServerProcessIT {
 
         CommandResult client = run("status --servers " + address);
         assertThat(client.code()).isZero();
-        assertThat(client.err()).contains("ratis-common 3.1.3");
+        assertThat(client.err()).as("a client does not use Ratis").doesNotContain("Ratis");
     }
 
     @Test

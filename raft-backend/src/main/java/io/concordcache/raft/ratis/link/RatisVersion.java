@@ -44,7 +44,7 @@ public final class RatisVersion {
         }
     }
 
-    /** The check for clients, which use only public Ratis types: logs a warning if a jar has another version. */
+    /** The check for gRPC streams from older members, which use only public Ratis types: logs a warning if a jar has another version. */
     public static void warnOnMismatch() {
         String mismatch = mismatch();
         if (mismatch != null) {
