@@ -111,12 +111,12 @@ final class NearCacheApplication {
                 + memory.use().nearCacheBytes());
     }
 
-    /** Excludes the log, which a background thread may purge between two measurements. */
+    /** Excludes the log, which a background thread may purge between two measurements. Repeats while such threads change the heap. */
     private long liveBytesWithoutBuffers() {
         while (true) {
             long buffers = memory.use().bufferBytes();
             long live = liveBytes();
-            if (memory.use().bufferBytes() == buffers) {
+            if (Math.abs(liveBytes() - live) < 16 << 10 && memory.use().bufferBytes() == buffers) {
                 return live - buffers;
             }
         }
