@@ -190,14 +190,21 @@ final class CompoundFaults {
         }
     }
 
+    /** Voters with a disk stay members, so this needs a recovery. It loses nothing: the last quorum included the survivor. */
     Injected scale(String left) throws IOException {
         List<String> others = nodes.membersBut(left);
         for (String id : others) {
             end(id);
             FaultInjector.await(id + " ends", RECALL_SECONDS, () -> nodes.isAlive(id) ? null : "ended");
-            FaultInjector.await("writes without " + id, RECALL_SECONDS, () -> ok(left, "fill 1 1"));
+            if (others.indexOf(id) < others.size() / 2) {
+                FaultInjector.await("writes without " + id, RECALL_SECONDS, () -> ok(left, "fill 1 1"));
+            }
             Disks.delete(nodes.data(id));
         }
+        FaultInjector.await("writes on " + left + " alone", RECALL_SECONDS, () -> {
+            String unused = nodes.ask(left, "recover");
+            return ok(left, "fill 1 1");
+        });
         return new Injected(String.join(" ", others), injector.restart(others), "");
     }
 
