@@ -3,43 +3,32 @@ package io.concordcache.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.concurrent.Exchanger;
 import org.junit.jupiter.api.Test;
 
 class ResourceUsageTest {
     private static final int ROUNDS = 1000;
 
-    private static ResourceUsage ofThisProcess() throws IOException {
-        return ResourceUsage.of(List.of(ProcessHandle.current().pid()));
-    }
-
-    /** Uses two threads that alternately block on each other and send a known number of bytes. */
+    /** Measures a child process, because the counts of this JVM fall when a thread of an earlier test exits. */
     @Test
-    void measuresThisProcess() throws Exception {
-        ResourceUsage before = ofThisProcess();
-        Exchanger<Integer> turns = new Exchanger<>();
-        Thread other = new Thread(() -> {
-            try {
-                for (int i = 0; i < ROUNDS; i++) {
-                    turns.exchange(i);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+    void measuresAProcess() throws Exception {
+        Process echo = new ProcessBuilder("cat").start();
+        ResourceUsage used;
         try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            other.start();
+            ResourceUsage before = ResourceUsage.of(List.of(echo.pid()));
             for (int i = 0; i < ROUNDS; i++) {
                 socket.send(new DatagramPacket(new byte[1000], 1000, socket.getLocalSocketAddress()));
-                turns.exchange(i);
+                echo.getOutputStream().write(1);
+                echo.getOutputStream().flush();
+                assertThat(echo.getInputStream().read()).isEqualTo(1);
             }
+            used = ResourceUsage.of(List.of(echo.pid())).since(before);
+        } finally {
+            echo.destroy();
         }
-        ResourceUsage used = ofThisProcess().since(before);
         assertThat(used.wakeUps()).isPositive();
         assertThat(used.nanos()).isPositive();
         assertThat(used.bytes()).isGreaterThanOrEqualTo(1000L * ROUNDS);
