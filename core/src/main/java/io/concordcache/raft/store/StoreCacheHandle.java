@@ -3,6 +3,7 @@ package io.concordcache.raft.store;
 import io.concordcache.raft.core.CacheInfo;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
@@ -47,13 +48,7 @@ public class StoreCacheHandle<T extends StoreCacheHandle.Resources> {
      */
     public final T reopen(Function<@Nullable T, T> opener) {
         lock.lock();
-        try {
-            T next = opener.apply(current);
-            publish(next);
-            return next;
-        } finally {
-            lock.unlock();
-        }
+        return Objects.requireNonNull(replaceAndUnlock(opener));
     }
 
     /**
@@ -70,6 +65,10 @@ public class StoreCacheHandle<T extends StoreCacheHandle.Resources> {
             Thread.currentThread().interrupt();
             throw new StoreUnavailableException("interrupted while another thread opened the cache", e);
         }
+        return replaceAndUnlock(opener);
+    }
+
+    private @Nullable T replaceAndUnlock(Function<@Nullable T, ? extends @Nullable T> opener) {
         try {
             T next = opener.apply(current);
             publish(next);
