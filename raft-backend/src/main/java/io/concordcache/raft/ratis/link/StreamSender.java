@@ -41,6 +41,7 @@ public final class StreamSender {
     private final Link link;
     private final ReplyBuffers.Connection buffers;
     private final Executor executor;
+    private final Duration maxPause;
     private final BiConsumer<Request, StreamSink> handler;
     private final Map<Long, LinkSink> streams = new ConcurrentHashMap<>();
     /** The streams that wait for their turn to write. Guarded by this, as are the next field and the state of each sink. */
@@ -57,6 +58,16 @@ public final class StreamSender {
     /** @param handler starts a stream; may block */
     public StreamSender(
             Link link, ReplyBuffers.Connection buffers, Executor executor, BiConsumer<Request, StreamSink> handler) {
+        this(link, buffers, executor, handler, MAX_PAUSE);
+    }
+
+    StreamSender(
+            Link link,
+            ReplyBuffers.Connection buffers,
+            Executor executor,
+            BiConsumer<Request, StreamSink> handler,
+            Duration maxPause) {
+        this.maxPause = maxPause;
         this.link = link;
         this.buffers = buffers;
         this.executor = executor;
@@ -87,7 +98,7 @@ public final class StreamSender {
                             "this client has " + MAX_STREAMS + " streams open; close caches or listeners")));
             return;
         }
-        link.limitPauses(MAX_PAUSE, () -> !hasOtherCalls && !streams.isEmpty());
+        link.limitPauses(maxPause, () -> !hasOtherCalls && !streams.isEmpty());
         LinkSink sink = new LinkSink(id, open);
         streams.put(id, sink);
         execute(() -> sink.run(() -> handler.accept(open.request(), sink)));

@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -59,6 +60,7 @@ class StreamSenderTest {
 
     private final List<Runnable> deferred = new CopyOnWriteArrayList<>();
     private volatile boolean isPaused;
+    private volatile Duration maxPause = Duration.ofMinutes(1);
 
     StreamSenderTest() throws IOException {
         var unused = executor.submit(() -> {
@@ -83,7 +85,8 @@ class StreamSenderTest {
                         executor.execute(task);
                     }
                 },
-                (request, sink) -> sinks.add(sink));
+                (request, sink) -> sinks.add(sink),
+                maxPause);
         return new Link.Receiver() {
             @Override
             public void received(Link.Kind kind, long id, ByteBuffer body) throws IOException {
@@ -236,9 +239,9 @@ class StreamSenderTest {
 
     @Test
     void aClientThatStopsPingingLosesItsStreams() throws Exception {
+        maxPause = Duration.ofMillis(600); // less than the interval of pings
         Transfer stalled = new Transfer(100, CHUNK_BYTES);
-        links.get(0).limitPauses(Duration.ofMillis(600), () -> true);
-        stalled.cancelled.get();
+        stalled.cancelled.get(30, TimeUnit.SECONDS);
         assertThat(stalled.end.get()).isNotNull();
     }
 }
