@@ -3,6 +3,8 @@ package io.concordcache.spring;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.store.StartException;
 import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
@@ -11,6 +13,9 @@ import org.springframework.boot.diagnostics.FailureAnalyzer;
 public final class ConcordFailureAnalyzer implements FailureAnalyzer {
     /** Separates the problem from the remedy in Concord's messages. */
     private static final String REMEDY = "; ";
+
+    /** A quoted value of the user, which may contain the separator; or the separator. */
+    private static final Pattern VALUE_OR_REMEDY = Pattern.compile("\\B'[^']*'|" + REMEDY + "(?=.)");
 
     /** For Spring. */
     public ConcordFailureAnalyzer() {}
@@ -27,7 +32,13 @@ public final class ConcordFailureAnalyzer implements FailureAnalyzer {
     }
 
     private static FailureAnalysis analysis(String message, Throwable cause) {
-        int end = message.indexOf(REMEDY);
+        int end = VALUE_OR_REMEDY
+                .matcher(message)
+                .results()
+                .filter(match -> match.group().equals(REMEDY))
+                .mapToInt(MatchResult::start)
+                .findFirst()
+                .orElse(-1);
         String what = end < 0 ? message : message.substring(0, end);
         String remedy = end < 0
                 ? cause instanceof StartException start && start.isNoServer()

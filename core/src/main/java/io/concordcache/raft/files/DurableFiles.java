@@ -56,6 +56,7 @@ public final class DurableFiles {
         try (var channel = AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         } catch (IOException e) {
+            // The JDK reports errno only as text. Any other failure, EIO above all, must not be ignored.
             if (!(e instanceof AccessDeniedException) && !"Invalid argument".equals(e.getMessage())) {
                 throw e;
             }
