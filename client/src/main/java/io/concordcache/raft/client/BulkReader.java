@@ -23,7 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Reads a cache's keys or a backup from a member, as a stream. Thread-safe; its methods block. */
 final class BulkReader {
@@ -48,46 +48,66 @@ final class BulkReader {
 
     /** @param checkAvailable throws if the wait should end early */
     Iterator<Bytes> keys(Request.Keys request, Runnable checkAvailable) {
+        Response all = servers.withFailover(
+                operationTimeout,
+                ServerPool.attemptTimeout(operationTimeout),
+                checkAvailable,
+                (asked, timeout) -> keysFrom(asked, request, timeout, checkAvailable));
+        return ((Response.Keys) all).keys().iterator();
+    }
+
+    /** Returns all keys or the member's failure. The timeout applies to each message, so it does not limit the size of a cache. */
+    private Response keysFrom(Member asked, Request.Keys request, Duration timeout, Runnable checkAvailable)
+            throws ExecutionException, TimeoutException, InterruptedException {
         List<Bytes> all = new ArrayList<>();
-        CompletableFuture<@Nullable StoreException> end = new CompletableFuture<>();
-        Member asked = servers.current();
+        AtomicLong deadline = new AtomicLong(System.nanoTime() + timeout.toNanos());
+        CompletableFuture<Response> end = new CompletableFuture<>();
         ResponseStream[] stream = new ResponseStream[1];
         stream[0] = channels.stream(
                 asked,
                 request,
                 response -> {
-                    StoreException failure = ResponseMapper.toException(response);
-                    if (failure != null) {
-                        end.complete(failure);
-                    } else if (response instanceof Response.Keys some) {
+                    if (response instanceof Response.Keys some) {
                         all.addAll(some.keys());
+                        deadline.set(System.nanoTime() + timeout.toNanos());
                         stream[0].request(1);
+                    } else if (ResponseMapper.toException(response) != null) {
+                        end.complete(response);
                     }
                 },
-                failure -> end.complete(
-                        failure == null
-                                ? null
-                                : new StoreUnavailableException("not read: " + asked + " does not respond", failure)));
+                failure -> {
+                    if (failure == null) {
+                        end.complete(new Response.Keys(all));
+                    } else {
+                        end.completeExceptionally(new IOException(failure.getMessage(), failure));
+                    }
+                });
         stream[0].request(2);
-        StoreException failure;
+        boolean isUnavailable = true;
         try {
-            failure = CircuitBreaker.<@Nullable StoreException>poll(end, operationTimeout.toNanos(), checkAvailable);
-        } catch (StoreUnavailableException e) {
-            failure = e;
-        } catch (TimeoutException | ExecutionException e) {
-            failure = new StoreUnavailableException("not read: timed out waiting for the keys from " + asked, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            failure = new StoreUnavailableException("not read: interrupted", e);
-        }
-        if (failure != null) {
-            stream[0].abandon();
-            if (failure instanceof StoreUnavailableException) {
+            Response last = await(end, deadline, checkAvailable);
+            isUnavailable = ResponseMapper.toException(last) instanceof StoreUnavailableException;
+            return last;
+        } finally {
+            if (isUnavailable) {
+                stream[0].abandon();
                 servers.streamFailed(asked);
             }
-            throw failure;
         }
-        return all.iterator();
+    }
+
+    private static Response await(CompletableFuture<Response> end, AtomicLong deadline, Runnable checkAvailable)
+            throws ExecutionException, TimeoutException, InterruptedException {
+        while (true) {
+            long until = deadline.get();
+            try {
+                return CircuitBreaker.poll(end, until - System.nanoTime(), checkAvailable);
+            } catch (TimeoutException e) {
+                if (deadline.get() == until) {
+                    throw new TimeoutException("timed out waiting for the keys");
+                }
+            }
+        }
     }
 
     void copyTo(OutputStream out) throws IOException {

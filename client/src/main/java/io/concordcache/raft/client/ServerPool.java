@@ -532,6 +532,23 @@ final class ServerPool {
     }
 
     private Response send(Request request, Duration timeout, Duration attempt, Runnable checkAvailable) {
+        return withFailover(
+                timeout,
+                attempt,
+                checkAvailable,
+                (asked, limit) -> CircuitBreaker.poll(
+                        channels.call(asked, request, limit),
+                        limit.plusMillis(ATTEMPT_MILLIS).toNanos(),
+                        checkAvailable));
+    }
+
+    /** A request to one member, which may be repeated on another. */
+    interface Attempt {
+        Response run(Member asked, Duration timeout) throws ExecutionException, TimeoutException, InterruptedException;
+    }
+
+    /** Tries one member after another, until one is available or the timeout expires. */
+    Response withFailover(Duration timeout, Duration attempt, Runnable checkAvailable, Attempt request) {
         long deadline = System.nanoTime() + timeout.toNanos();
         StoreException last = null;
         int refused = 0;
@@ -550,11 +567,7 @@ final class ServerPool {
             checkAvailable.run();
             Member asked = current();
             try {
-                long attemptMillis = Math.min(left, attempt.toMillis());
-                Response response = CircuitBreaker.poll(
-                        channels.call(asked, request, Duration.ofMillis(attemptMillis)),
-                        TimeUnit.MILLISECONDS.toNanos(attemptMillis + ATTEMPT_MILLIS),
-                        checkAvailable);
+                Response response = request.run(asked, Duration.ofMillis(Math.min(left, attempt.toMillis())));
                 StoreException failure = ResponseMapper.toException(response);
                 if (response instanceof Response.ProbeResult here) {
                     onProbeResponse(asked, here);
