@@ -160,7 +160,8 @@ public final class EventDispatcher<K, V> {
                 @Override
                 public void missed() {
                     LOG.warn(
-                            "the listeners of cache '{}' may have missed changes: this node reconnected or installed a snapshot, or the cache was recreated",
+                            "the listeners of cache '{}' may have missed changes: this node reconnected or installed a snapshot,"
+                                    + " the cache was recreated, or the events exceeded a server's buffers (see memory.max)",
                             source.getName());
                 }
             });

@@ -27,8 +27,8 @@ import java.util.function.LongSupplier;
  * send leaves the active streams, so that the apply thread does not visit it. Thread-safe.
  */
 final class ChangeStream implements ChangeListener {
-    /** A client that lags by more changes is notified that it missed some. */
-    private static final int MAX_WAITING = 20_000;
+    /** A stream without values queues copies of the changes, which the {@link ChangeBacklog} counts only once per cache. */
+    private static final int MAX_WAITING_COPIES = 20_000;
 
     private static final int BATCH_ENTRIES = 64;
     private static final int BATCH_BYTES = 16 << 10;
@@ -239,8 +239,9 @@ final class ChangeStream implements ChangeListener {
         index = at;
         nowMillis = clock.estimate();
         if (!entryChanges.isEmpty()) {
-            boolean isTooLarge = entryChanges.size() > MAX_WAITING || entryBytes > limits.maxEntryBytes;
-            if (isTooLarge || waitingChanges + entryChanges.size() > MAX_WAITING) {
+            int maxWaiting = sink.needsValues() ? Integer.MAX_VALUE : MAX_WAITING_COPIES;
+            boolean isTooLarge = entryChanges.size() > maxWaiting || entryBytes > limits.maxEntryBytes;
+            if (isTooLarge || waitingChanges + entryChanges.size() > maxWaiting) {
                 missed();
             }
             if (!isTooLarge && !ended) {

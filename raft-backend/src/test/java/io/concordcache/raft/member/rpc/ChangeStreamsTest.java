@@ -59,6 +59,7 @@ class ChangeStreamsTest {
         private StreamFilter filter;
         private final List<Response.Changes> messages = new ArrayList<>();
         private boolean ready = true;
+        private boolean needsValues = true;
         private boolean full;
         private boolean stallsAfterMessage;
 
@@ -94,7 +95,7 @@ class ChangeStreamsTest {
 
         @Override
         public boolean needsValues() {
-            return true;
+            return needsValues;
         }
 
         @Override
@@ -278,6 +279,29 @@ class ChangeStreamsTest {
     }
 
     /** As when many entries expire at once. */
+    @Test
+    void aListenerReceivesAnyNumberOfChangesThatFitThePool() {
+        feed.begin(0, 0);
+        connection.ready = false;
+        change(1, 100_000, 4, 1);
+        change(1, 1, 4, 2);
+        resume(connection);
+
+        assertThat(connection.messages).noneMatch(Response.Changes::missed);
+        assertThat(connection.messages)
+                .extracting(message -> message.changes().size())
+                .containsExactly(0, 100_000, 1);
+    }
+
+    @Test
+    void theChangesThatAStreamCopiesWithoutValuesAreLimitedInNumber() {
+        connection.needsValues = false;
+        feed.begin(0, 0);
+        change(1, 20_001, 4, 1);
+
+        assertThat(last().missed()).isTrue();
+    }
+
     @Test
     void aLogEntryWithTooManyChangesIsReportedAsMissed() {
         feed.begin(0, 0);
