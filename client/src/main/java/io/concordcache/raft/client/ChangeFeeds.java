@@ -14,6 +14,7 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreCacheHandle;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
@@ -55,6 +56,8 @@ final class ChangeFeeds {
 
     /** The delay between reconnect attempts in an outage; there is one feed per open cache. */
     private static final long OUTAGE_PAUSE_MILLIS = 200;
+
+    private static final long REJECTED_PAUSE_MILLIS = 2000;
 
     private final ServerPool servers;
     private final MemberChannels channels;
@@ -250,14 +253,17 @@ final class ChangeFeeds {
         private final AtomicLong idleChanges = new AtomicLong();
 
         /**
-         * Confined to the checking thread: the stream that lagged at the last check, since when, and at which index.
+         * Confined to the checking thread: the stream that lagged at the last check, for how long, and at which index.
          */
         private @Nullable ResponseStream behind;
 
-        private long behindSince;
+        private long stalledMillis;
         private long deliveredBefore;
         private boolean ended;
         private boolean interruptedBefore;
+        /** Whether a member has rejected this feed since its last changes. */
+        private boolean isRejected;
+
         private long deliveredStamp;
         private long logGeneration;
 
@@ -370,10 +376,11 @@ final class ChangeFeeds {
                 behind = null;
             } else if (now != behind || upTo != deliveredBefore) {
                 behind = now;
-                behindSince = System.nanoTime();
+                stalledMillis = 0;
                 deliveredBefore = upTo;
             } else {
-                if (System.nanoTime() - behindSince > maxLagNanos) {
+                stalledMillis += CHECK_MILLIS; // not the elapsed time, which includes pauses of this JVM
+                if (TimeUnit.MILLISECONDS.toNanos(stalledMillis) >= maxLagNanos) {
                     behind = null;
                     now.close();
                 }
@@ -399,13 +406,8 @@ final class ChangeFeeds {
                 return;
             }
             StoreException failure = ResponseMapper.toException(response);
-            if (failure instanceof RequestRejectedException) {
-                dropped = Partition.isPartitionId(cacheId); // it returns if a rollback has removed it
-                end();
-                if (near != null) {
-                    near.missed();
-                }
-                opened.completeExceptionally(failure);
+            if (failure instanceof RequestRejectedException rejection) {
+                onRejected(rejection);
                 return;
             }
             if (failure != null) {
@@ -417,6 +419,7 @@ final class ChangeFeeds {
                 }
                 from.request(1);
             } else if (response instanceof Response.Changes changes) {
+                isRejected = false;
                 reads.clock().observed(changes.nowMillis());
                 if (changes.missed() || interruptedBefore) {
                     interruptedBefore = false;
@@ -451,6 +454,26 @@ final class ChangeFeeds {
             }
         }
 
+        /** An open listener keeps reconnecting, because a revoked role may be granted again. Other feeds end. */
+        private void onRejected(RequestRejectedException rejection) {
+            dropped = Partition.isPartitionId(cacheId); // it returns if a rollback has removed it
+            if (opened.isDone() && near == null && !dropped && !StoreCacheHandle.isMissing(rejection)) {
+                if (!isRejected) {
+                    LOG.warn(
+                            "A listener receives no changes until a server accepts it again: {}",
+                            rejection.getMessage());
+                }
+                isRejected = true;
+                delivered.advanceTo(Long.MAX_VALUE); // writes do not wait for it meanwhile
+                return;
+            }
+            end();
+            if (near != null) {
+                near.missed();
+            }
+            opened.completeExceptionally(rejection);
+        }
+
         /** Ends the feed of an unused near cache once it has cost more than reading the entries again would. */
         private void dropIfIdle(BoundedStalenessCache cache, int changes) {
             if (System.nanoTime() - reportsUntilNanos < 0) {
@@ -472,6 +495,10 @@ final class ChangeFeeds {
             source = null;
             interruptedBefore = opened.isDone();
             try {
+                if (isRejected && failure == null) {
+                    var unused = scheduler.schedule(this::open, REJECTED_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+                    return;
+                }
                 scheduler.execute(
                         () -> servers.streamFailed(asked)); // it writes to sockets, and this may be a reader thread
                 long pause = servers.isInOutage() ? OUTAGE_PAUSE_MILLIS : ServerPool.PAUSE_MILLIS;

@@ -368,6 +368,17 @@ class AccessIT {
                 }
                 assertThat(heard).hasSize(before);
             });
+
+            grant("certificate reader read orders*", "certificate late write orders");
+            await("a write does not wait for the rejected listener")
+                    .atMost(20, TimeUnit.SECONDS)
+                    .ignoreExceptions()
+                    .until(() -> late.execute(put(orders, "order")).held());
+            heard.clear();
+            grant("certificate reader read orders*", "certificate late read orders");
+            await("the listener resumes")
+                    .atMost(20, TimeUnit.SECONDS)
+                    .until(() -> admin.execute(put(orders, "order")).held() && !heard.isEmpty());
         }
     }
 }
