@@ -303,9 +303,12 @@ final class NearCacheReader implements EntryReader {
         var unused = channels.call(asked, new Request.Fence(), FENCE_TIMEOUT).whenComplete((response, failure) -> {
             if (response instanceof Response.Entries answer) {
                 copies.onFenceResponse(fence, answer.index());
-            } else if (failure != null) {
+                return;
+            }
+            if (failure != null) {
                 servers.failOver(asked);
             }
+            copies.onFenceFailure(fence);
         });
     }
 

@@ -7,6 +7,7 @@ import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.NearCachePool;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class BoundedStalenessCache implements ChangeListener {
     private static final int STRIPES = 1 << 10;
     private static final long NO_INDEX = -1;
+    private static final long FENCE_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** An entry, with the generation of the feed that invalidates it and the number of releases of its slot. */
     private record CachedEntry(Entry entry, long generation, int releases) {}
@@ -37,6 +39,9 @@ public final class BoundedStalenessCache implements ChangeListener {
 
     /** A request for the index of the last acknowledged write, and when it was sent. */
     public record Fence(long asked) {}
+
+    /** The latest fence, and the earliest time for the next one. */
+    private record SentFence(Fence fence, long nextAt) {}
 
     private record FenceResponse(Fence fence, long index) {}
 
@@ -64,7 +69,7 @@ public final class BoundedStalenessCache implements ChangeListener {
     private volatile long endedIndex = NO_INDEX;
 
     private volatile @Nullable Freshness fresh;
-    private volatile @Nullable Fence asking;
+    private volatile @Nullable SentFence asking;
     private @Nullable FenceResponse answered;
 
     /** Creates an empty near cache, which must be closed. */
@@ -216,21 +221,20 @@ public final class BoundedStalenessCache implements ChangeListener {
     /** Returns a fence to send now, or null if none is due. Readers call this, so that idle nodes send no requests. */
     public @Nullable Fence fence(long now) {
         Freshness known = fresh;
-        Fence open = asking;
-        if ((known != null && now - known.since < maxStalenessNanos / 3)
-                || (open != null && now - open.asked < maxStalenessNanos / 3)) {
+        SentFence open = asking;
+        if ((known != null && now - known.since < maxStalenessNanos / 3) || (open != null && now - open.nextAt < 0)) {
             return null;
         }
         return newFence(now);
     }
 
     private synchronized @Nullable Fence newFence(long now) {
-        Fence open = asking;
-        if (open != null && now - open.asked < maxStalenessNanos / 3) {
+        SentFence open = asking;
+        if (open != null && now - open.nextAt < 0) {
             return null; // another thread was faster
         }
         Fence next = new Fence(now);
-        asking = next;
+        asking = new SentFence(next, now + maxStalenessNanos / 3);
         return next;
     }
 
@@ -245,6 +249,14 @@ public final class BoundedStalenessCache implements ChangeListener {
         if (before == null || fence.asked - before.fence.asked > maxStalenessNanos) {
             answered = new FenceResponse(fence, index);
             refresh();
+        }
+    }
+
+    /** Records that a fence has failed, so that a read soon sends another. */
+    public synchronized void onFenceFailure(Fence fence) {
+        SentFence open = asking;
+        if (open != null && open.fence.equals(fence)) {
+            asking = new SentFence(fence, fence.asked + Math.min(FENCE_RETRY_NANOS, maxStalenessNanos / 3));
         }
     }
 

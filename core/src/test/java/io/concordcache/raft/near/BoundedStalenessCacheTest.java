@@ -87,6 +87,24 @@ class BoundedStalenessCacheTest {
     }
 
     @Test
+    void aFailedFenceIsRetriedAfterAShortPause() {
+        long pause = Duration.ofMillis(250).toNanos();
+        feed(5);
+        load(3, 5);
+        BoundedStalenessCache.Fence failed = copies.fence(0);
+        copies.onFenceFailure(failed);
+
+        assertThat(copies.fence(pause - 1)).isNull();
+        assertThat(copies.get(KEY, 5, pause)).isNull();
+        BoundedStalenessCache.Fence retry = copies.fence(pause);
+        assertThat(retry).isNotNull();
+        copies.onFenceFailure(failed);
+        assertThat(copies.fence(2 * pause)).as("the retry is still pending").isNull();
+        copies.onFenceResponse(retry, 5);
+        assertThat(copies.get(KEY, 5, 2 * pause)).isEqualTo(entry(3));
+    }
+
+    @Test
     void aFenceCountsFromWhenItWasSent() {
         feed(5);
         load(3, 5);
