@@ -46,6 +46,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
@@ -212,6 +214,41 @@ class ShardAccessIT {
 
     @Test
     @Order(2)
+    void aListenerWarnsWhileItsRoleIsRevokedAndThenResumes() throws Exception {
+        String server = "certificate 127.0.0.1 read,write,admin *\n";
+        grant(server + "certificate unauthorized read pages");
+        RoutingStore client = connect("unauthorized");
+        Set<Bytes> changed = ConcurrentHashMap.newKeySet();
+        try (LogLines log = new LogLines("io.concordcache.raft.client");
+                var unused = await().atMost(PATIENCE)
+                        .ignoreExceptions()
+                        .until(() -> client.subscribe(pages, change -> changed.add(change.key())), Objects::nonNull)) {
+            awaitChangesOfAllKeys(changed);
+
+            grant(server);
+            await().atMost(PATIENCE)
+                    .until(() -> log.all().stream().anyMatch(line -> line.contains("receives no changes")));
+
+            grant(server + "certificate unauthorized read pages");
+            awaitChangesOfAllKeys(changed);
+        } finally {
+            grant(server);
+        }
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> KEYS.forEach(
+                        key -> assertForbidden("'read'", () -> client.get(pages, key, ReadLevel.LINEARIZABLE))));
+    }
+
+    private static void awaitChangesOfAllKeys(Set<Bytes> changed) {
+        changed.clear();
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            KEYS.forEach(key -> assertThat(operator.execute(put(key)).held()).isTrue());
+            assertThat(changed).containsAll(KEYS);
+        });
+    }
+
+    @Test
+    @Order(3)
     void rolesOnACacheHoldOnEveryShardAfterAMove() throws Exception {
         RoutingStore reader = connect("reader");
         RoutingStore writer = connect("writer");
@@ -230,7 +267,7 @@ class ShardAccessIT {
     }
 
     @Test
-    @Order(3)
+    @Order(4)
     void theAdminPortChecksItsCallerBeforeRouting() throws Exception {
         for (int i = 0; i < KEYS.size(); i++) {
             String entry = "/v1/caches/pages/entries/k" + i;
@@ -243,7 +280,7 @@ class ShardAccessIT {
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void onlyClusterAdministratorsSendTheStepsOfAMove() throws Exception {
         long partition = Partition.idOf(pages);
         List<ShardCommand> steps = List.of(
@@ -280,7 +317,7 @@ class ShardAccessIT {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void clearingIsAuditedOnEveryShard() throws Exception {
         assertThat(connect("writer").execute(new Command.Clear(pages)).held()).isTrue();
         assertThat(audit.all())
@@ -295,7 +332,7 @@ class ShardAccessIT {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     void theCoordinatorDeletesThePartitionsOfADestroyedCache() throws Exception {
         assertThat(connect("owner").execute(new Command.DestroyCache(pages)).held())
                 .isTrue();

@@ -407,7 +407,7 @@ final class ChangeFeeds {
             }
             StoreException failure = ResponseMapper.toException(response);
             if (failure instanceof RequestRejectedException rejection) {
-                onRejected(rejection);
+                onRejected(rejection, ResponseMapper.isAccessDenied(response));
                 return;
             }
             if (failure != null) {
@@ -454,10 +454,11 @@ final class ChangeFeeds {
             }
         }
 
-        /** An open listener keeps reconnecting, because a revoked role may be granted again. Other feeds end. */
-        private void onRejected(RequestRejectedException rejection) {
-            dropped = Partition.isPartitionId(cacheId); // it returns if a rollback has removed it
-            if (opened.isDone() && near == null && !dropped && !StoreCacheHandle.isMissing(rejection)) {
+        /**
+         * A revoked role may be granted again, so an open listener keeps reconnecting, and a near cache resubscribes on its next read.
+         */
+        private void onRejected(RequestRejectedException rejection, boolean isAccessDenied) {
+            if (opened.isDone() && near == null && !StoreCacheHandle.isMissing(rejection)) {
                 if (!isRejected) {
                     LOG.warn(
                             "A listener receives no changes until a server accepts it again: {}",
@@ -467,6 +468,8 @@ final class ChangeFeeds {
                 delivered.advanceTo(Long.MAX_VALUE); // writes do not wait for it meanwhile
                 return;
             }
+            // A partition returns if a rollback has removed it.
+            dropped = isAccessDenied || Partition.isPartitionId(cacheId);
             end();
             if (near != null) {
                 near.missed();

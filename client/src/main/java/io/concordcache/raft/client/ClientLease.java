@@ -26,6 +26,9 @@ final class ClientLease implements MemberChannels.Listener {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     /** How long to wait before retrying with a member that does not support leases. */
     private static final long UNKNOWN_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** How long to wait before retrying after access was denied. */
+    private static final long DENIED_NANOS = TimeUnit.SECONDS.toNanos(2);
     /**
      * If the wall clock and the monotonic clock drift apart by more between two requests, the machine may have been
      * suspended.
@@ -190,7 +193,8 @@ final class ClientLease implements MemberChannels.Listener {
                 acknowledge(asked, surplus, true);
             }
         } else if (response instanceof Response.Failed failed && failed.kind() == Response.Failed.Kind.REJECTED) {
-            copies.granted(ask, new SubLeases.Granted(SubLeases.NONE, UNKNOWN_NANOS, null), now);
+            long pause = ResponseMapper.isAccessDenied(response) ? DENIED_NANOS : UNKNOWN_NANOS;
+            copies.granted(ask, new SubLeases.Granted(SubLeases.NONE, pause, null), now);
         } else {
             copies.failed(ask, now);
             servers.failOver(asked);

@@ -88,4 +88,11 @@ public final class ResponseMapper {
         return response instanceof Response.Failed failed
                 && failed.reason().equals(RequestRejectedException.Reason.NOT_UNDERSTOOD.name());
     }
+
+    /** Whether the peer has rejected the caller's credentials or roles, which may change at any time. */
+    public static boolean isAccessDenied(Response response) {
+        return toException(response) instanceof RequestRejectedException rejected
+                && (rejected.reason() == RequestRejectedException.Reason.FORBIDDEN
+                        || rejected.reason() == RequestRejectedException.Reason.UNAUTHENTICATED);
+    }
 }

@@ -355,6 +355,10 @@ class AccessIT {
                 CacheStore.Subscription open = admin.subscribe(orders, all::add);
                 CacheStore.Subscription ended = late.subscribe(orders, heard::add)) {
             assertThat(List.of(open, ended)).hasSize(2);
+            EntryReader near = late.reader(orders, new NearBounds(10, Duration.ofHours(1)));
+            assertThat(admin.execute(put(orders, "order")).held()).isTrue();
+            awaitHit(near, ReadLevel.SESSION);
+            awaitHit(near, ReadLevel.LINEARIZABLE);
             grant("certificate reader read orders*");
             await().atMost(20, TimeUnit.SECONDS)
                     .untilAsserted(() ->
@@ -369,6 +373,12 @@ class AccessIT {
                 assertThat(heard).hasSize(before);
             });
 
+            await("the lease ends")
+                    .atMost(20, TimeUnit.SECONDS)
+                    .during(1, TimeUnit.SECONDS)
+                    .untilAsserted(
+                            () -> refused(Reason.FORBIDDEN, "'read'", () -> near.get(KEY, ReadLevel.LINEARIZABLE)));
+
             grant("certificate reader read orders*", "certificate late write orders");
             await("a write does not wait for the rejected listener")
                     .atMost(20, TimeUnit.SECONDS)
@@ -379,6 +389,16 @@ class AccessIT {
             await("the listener resumes")
                     .atMost(20, TimeUnit.SECONDS)
                     .until(() -> admin.execute(put(orders, "order")).held() && !heard.isEmpty());
+            awaitHit(near, ReadLevel.SESSION);
+            awaitHit(near, ReadLevel.LINEARIZABLE);
         }
+    }
+
+    private static void awaitHit(EntryReader near, ReadLevel level) {
+        long before = near.copyHits();
+        await("a near-cache hit at level " + level)
+                .atMost(20, TimeUnit.SECONDS)
+                .ignoreExceptions()
+                .until(() -> near.get(KEY, level) != null && near.copyHits() > before);
     }
 }
