@@ -1,26 +1,13 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.commit.AppliedIndex;
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.link.MemberChannels;
-import io.concordcache.raft.link.ResponseMapper;
-import io.concordcache.raft.link.ResponseStream;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.near.BoundedStalenessCache;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.store.RequestRejectedException;
-import io.concordcache.raft.store.StoreCacheHandle;
-import io.concordcache.raft.store.StoreException;
-import io.concordcache.raft.wire.Request;
-import io.concordcache.raft.wire.Response;
-import io.concordcache.raft.wire.StreamFilter;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,51 +17,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Manages a client's change streams, one per listener. A stream is silent unless it has changes for its listener, so whoever waits for it
  * to reach a log index asks for its progress. Thread-safe.
  */
 final class ChangeFeeds {
-    private static final Logger LOG = Log.of(ChangeFeeds.class);
-    private static final long CHECK_MILLIS = 200;
+
     private static final int CHECKS_PER_PROBE = 5;
 
-    /** How long a feed reports every log entry after a write has waited for it, so that the next writes need not ask. */
-    private static final long WRITE_PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** A near cache that nobody reads is dropped after this many changes more than it has entries. */
-    private static final int IDLE_CHANGES = 100;
-
-    private static final long FIRST_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(ServerPool.ATTEMPT_MILLIS);
-
-    /** The delay between reconnect attempts in an outage; there is one feed per open cache. */
-    private static final long OUTAGE_PAUSE_MILLIS = 200;
-
-    private static final long REJECTED_PAUSE_MILLIS = 2000;
-
-    private final ServerPool servers;
-    private final MemberChannels channels;
     private final RemoteReader reads;
-    private final ClientCounters counters;
     private final ScheduledExecutorService scheduler;
-    /** A feed that lags without progress for this long fails over to another member. */
-    private final long maxLagNanos;
-
-    private final Set<Feed> all = ConcurrentHashMap.newKeySet();
+    private final ChangeFeed.Context context;
+    private final Set<ChangeFeed> all = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean looking = new AtomicBoolean();
 
     /** The check intervals since the last probe. Confined to the checking thread. */
     private long checks;
-
-    /** A stream that has responded, and so is known to its member. */
-    private record Source(ResponseStream stream, long streamId) {}
 
     ChangeFeeds(
             ServerPool servers,
@@ -83,22 +45,20 @@ final class ChangeFeeds {
             ScheduledExecutorService scheduler,
             Duration operationTimeout,
             ClientCounters counters) {
-        this.servers = servers;
-        this.channels = channels;
         this.reads = reads;
-        this.counters = counters;
         this.scheduler = scheduler;
-        this.maxLagNanos =
+        long maxLagNanos =
                 Math.min(TimeUnit.MILLISECONDS.toNanos(ServerPool.ATTEMPT_MILLIS), operationTimeout.toNanos() / 2);
+        this.context = new ChangeFeed.Context(servers, channels, reads, counters, scheduler, maxLagNanos, all::remove);
     }
 
     /** Schedules the next check for stalled feeds, as long as any feed is open. */
     private void scheduleCheck() {
         if (!all.isEmpty() && looking.compareAndSet(false, true)) {
-            int intervals = all.stream().allMatch(Feed::isPassive) ? CHECKS_PER_PROBE : 1;
+            int intervals = all.stream().allMatch(ChangeFeed::isPassive) ? CHECKS_PER_PROBE : 1;
             try {
                 var unused = scheduler.schedule(
-                        () -> checkFeeds(intervals), intervals * CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                        () -> checkFeeds(intervals), intervals * ChangeFeed.CHECK_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 // the store is closing
             }
@@ -110,11 +70,11 @@ final class ChangeFeeds {
         looking.set(false);
         try {
             boolean anyStalled = false;
-            for (Feed feed : all) {
+            for (ChangeFeed feed : all) {
                 anyStalled |= feed.failOverIfStalled();
             }
             if (anyStalled) {
-                all.forEach(Feed::probe);
+                all.forEach(ChangeFeed::probe);
             } else if (checks >= CHECKS_PER_PROBE) {
                 checks = 0;
                 probeEachConnection();
@@ -130,27 +90,25 @@ final class ChangeFeeds {
 
     /** Returns whether all feeds are passive, and connected to this member. */
     boolean arePassiveOn(Member member) {
-        return all.stream().allMatch(feed -> feed.isPassive() && member.equals(feed.member));
+        return all.stream().allMatch(feed -> feed.isPassive() && feed.uses(member));
     }
 
     /** A paused or partitioned member is as silent as an unchanged cache. Its most advanced feed shows which it is. */
     private void probeEachConnection() {
-        Map<Object, Feed> newest = new HashMap<>();
-        for (Feed feed : all) {
-            Source source = feed.source;
-            if (source != null) {
+        Map<Object, ChangeFeed> newest = new HashMap<>();
+        for (ChangeFeed feed : all) {
+            Object connection = feed.connection();
+            if (connection != null) {
                 newest.merge(
-                        source.stream.connection(),
-                        feed,
-                        (one, other) -> one.delivered.get() >= other.delivered.get() ? one : other);
+                        connection, feed, (one, other) -> one.deliveredIndex() >= other.deliveredIndex() ? one : other);
             }
         }
-        newest.values().forEach(Feed::probe);
+        newest.values().forEach(ChangeFeed::probe);
     }
 
     /** @param near the listener again if it is a near cache, which also needs log indexes; otherwise null */
-    Feed open(long cacheId, ChangeListener listener, @Nullable BoundedStalenessCache near) {
-        Feed feed = new Feed(cacheId, listener, near);
+    ChangeFeed open(long cacheId, ChangeListener listener, @Nullable BoundedStalenessCache near) {
+        ChangeFeed feed = new ChangeFeed(cacheId, listener, near, context);
         all.add(feed);
         scheduleCheck();
         feed.open();
@@ -197,348 +155,21 @@ final class ChangeFeeds {
         }
 
         /** A tick is a barrier: it changes nothing, and awaits all earlier events of every feed. */
-        private boolean isAwaitedBy(Feed feed) {
-            return isBarrier || (feed.isAwaited && (any || caches.contains(feed.cacheId)));
+        private boolean isAwaitedBy(ChangeFeed feed) {
+            return isBarrier || (feed.isAwaited() && (any || caches.contains(feed.cacheId())));
         }
     }
 
     /** Called when the log has been replaced, by a recovery or a new cluster. Does not block. */
     void onNewLog() {
         try {
-            scheduler.execute(() -> all.forEach(Feed::forgetLog));
+            scheduler.execute(() -> all.forEach(ChangeFeed::forgetLog));
         } catch (RejectedExecutionException e) {
             // the store is closing
         }
     }
 
     void close() {
-        List.copyOf(all).forEach(Feed::close);
-    }
-
-    /**
-     * The change stream of one cache. It fails over between members, and notifies the listener that changes may have
-     * been missed.
-     */
-    final class Feed implements CacheStore.Subscription {
-        private final long cacheId;
-        private final ChangeListener listener;
-        private final @Nullable BoundedStalenessCache near;
-        private final boolean isAwaited;
-        private final boolean needsValues;
-        private final boolean countsEvictions;
-        private final boolean ignoresWrites;
-        private final Set<Change.Kind> kinds;
-        private final AppliedIndex delivered = new AppliedIndex();
-        private final CompletableFuture<Void> opened = new CompletableFuture<>();
-        private volatile @Nullable ResponseStream stream;
-        /** Whether the listener is running, in which case a lag is not the member's fault. */
-        private volatile boolean busy;
-        /** When the stream was opened, until its first response; null afterwards. */
-        private volatile @Nullable Long unansweredSince;
-
-        private volatile @Nullable Member member;
-        /** Null while the feed connects. */
-        private volatile @Nullable Source source;
-        /** The log index that a write or a probe waits for. */
-        private final AtomicLong wanted = new AtomicLong();
-
-        // The member was asked to report every log entry up to this index and this time
-        private volatile long reportsUpTo;
-        private volatile long reportsUntilNanos = System.nanoTime();
-
-        /** Whether the feed has ended, and the next read of its near cache opens another. */
-        private volatile boolean dropped;
-
-        private volatile String problem = "no member responds";
-        private final AtomicLong idleChanges = new AtomicLong();
-
-        /**
-         * Confined to the checking thread: the stream that lagged at the last check, for how long, and at which index.
-         */
-        private @Nullable ResponseStream behind;
-
-        private long stalledMillis;
-        private long deliveredBefore;
-        private boolean ended;
-        private boolean interruptedBefore;
-        /** Whether a member has rejected this feed since its last changes. */
-        private boolean isRejected;
-
-        private long deliveredStamp;
-        private long logGeneration;
-
-        /** @param near the listener again if it is a near cache, which also needs log indexes; otherwise null */
-        Feed(long cacheId, ChangeListener listener, @Nullable BoundedStalenessCache near) {
-            this.cacheId = cacheId;
-            this.listener = listener;
-            this.near = near;
-            this.isAwaited = listener.isAwaited();
-            this.needsValues = listener.needsValues();
-            this.kinds = listener.kinds();
-            this.ignoresWrites =
-                    Collections.disjoint(kinds, Set.of(Change.Kind.CREATED, Change.Kind.UPDATED, Change.Kind.REMOVED));
-            this.countsEvictions = kinds.contains(Change.Kind.EVICTED) && !listener.needsEvictedKeys();
-        }
-
-        /** Completes with the first response; fails if the subscription is rejected. */
-        CompletableFuture<Void> opened() {
-            return opened;
-        }
-
-        /** Returns why the feed has not opened. */
-        String problem() {
-            return problem;
-        }
-
-        private synchronized void open() {
-            if (ended) {
-                return;
-            }
-            logGeneration = servers.logGeneration();
-            Member asked = servers.current();
-            member = asked;
-            unansweredSince = System.nanoTime();
-            long streamId = ThreadLocalRandom.current().nextLong();
-            stream = channels.subscribe(
-                    asked,
-                    cacheId,
-                    needsValues,
-                    new StreamFilter(streamId, kinds, countsEvictions),
-                    response -> received(streamId, response),
-                    failure -> onStreamClosed(asked, failure));
-            stream.request(2);
-        }
-
-        /** Returns whether the feed is connected, carries no writes, and has nobody waiting for it. */
-        private boolean isPassive() {
-            return ignoresWrites && source != null && delivered.get() >= wanted.get();
-        }
-
-        private CompletableFuture<Long> await(long index) {
-            if (delivered.get() < index) {
-                wanted.accumulateAndGet(index, Math::max);
-                followLog(WRITE_PROGRESS_NANOS);
-            }
-            return delivered.await(index);
-        }
-
-        /** Keeps a near cache's feed at the end of the log for this long. Returns this feed, or its successor if it was dropped. */
-        Feed renew(long nanos) {
-            Feed current = dropped ? ChangeFeeds.this.open(cacheId, listener, near) : this;
-            current.followLog(nanos);
-            return current;
-        }
-
-        private void followLog(long nanos) {
-            long now = System.nanoTime();
-            if (reportsUntilNanos - now < nanos - nanos / 4) {
-                reportsUntilNanos = now + nanos;
-                idleChanges.set(0);
-                requestProgress();
-            }
-        }
-
-        /** Expects the feed to reach the log index that the client has seen; the next check asks for it. */
-        private void probe() {
-            if (delivered.get() >= wanted.get()) {
-                wanted.accumulateAndGet(reads.seenIndex(), Math::max);
-            }
-        }
-
-        /** Takes no lock, because the listener may be running. A feed that is connecting asks after its first response. */
-        private void requestProgress() {
-            Source from = source;
-            long index = wanted.get();
-            long millis = Math.max(0, TimeUnit.NANOSECONDS.toMillis(reportsUntilNanos - System.nanoTime()));
-            if (from != null && (index > delivered.get() || millis > 0)) {
-                reportsUpTo = index;
-                from.stream.requestProgress(new Request.Progress(from.streamId, index, millis));
-            }
-        }
-
-        /**
-         * Fails over if the member never responds, or does not reach the wanted log index, as when it is paused or
-         * partitioned. Returns whether the feed is connected, lags and has not advanced since the last check.
-         */
-        private boolean failOverIfStalled() {
-            ResponseStream now = stream;
-            long upTo = delivered.get();
-            long target =
-                    wanted.updateAndGet(index -> Math.min(index, reads.seenIndex())); // a new cluster has a new log
-            if (upTo < target && target != reportsUpTo) {
-                requestProgress();
-            }
-            Long opening = unansweredSince;
-            if (now != null && opening != null && System.nanoTime() - opening > FIRST_ANSWER_NANOS) {
-                unansweredSince = null;
-                now.abandon();
-            } else if (now == null || busy || upTo >= target) {
-                behind = null;
-            } else if (now != behind || upTo != deliveredBefore) {
-                behind = now;
-                stalledMillis = 0;
-                deliveredBefore = upTo;
-            } else {
-                stalledMillis += CHECK_MILLIS; // not the elapsed time, which includes pauses of this JVM
-                if (TimeUnit.MILLISECONDS.toNanos(stalledMillis) >= maxLagNanos) {
-                    behind = null;
-                    now.close();
-                }
-                return source != null;
-            }
-            return false;
-        }
-
-        private void received(long streamId, Response response) {
-            counters.streamMessages.increment();
-            unansweredSince = null;
-            busy = true;
-            try {
-                deliver(streamId, response);
-            } finally {
-                busy = false;
-            }
-        }
-
-        private synchronized void deliver(long streamId, Response response) {
-            ResponseStream from = stream;
-            if (ended || from == null) {
-                return;
-            }
-            StoreException failure = ResponseMapper.toException(response);
-            if (failure instanceof RequestRejectedException rejection) {
-                onRejected(rejection, ResponseMapper.isAccessDenied(response));
-                return;
-            }
-            if (failure != null) {
-                problem = String.valueOf(failure.getMessage());
-            } else if (response instanceof Response.Evicted evicted) {
-                Change change = new Change(Change.Kind.EVICTED, cacheId, Bytes.EMPTY, null, null, evicted.lastStamp());
-                for (long i = 0; i < evicted.count(); i++) {
-                    listener.changed(change);
-                }
-                from.request(1);
-            } else if (response instanceof Response.Changes changes) {
-                isRejected = false;
-                reads.clock().observed(changes.nowMillis());
-                if (changes.missed() || interruptedBefore) {
-                    interruptedBefore = false;
-                    listener.missed();
-                }
-                if (near != null) {
-                    near.beginChanges(changes.index());
-                }
-                long stampBefore = deliveredStamp;
-                for (Change change : changes.changes()) {
-                    // A lagging member repeats changes that its predecessor delivered. A near cache needs them again,
-                    // because it may load entries from that member.
-                    if (near != null || change.stamp() > stampBefore) {
-                        listener.changed(change);
-                        deliveredStamp = Math.max(deliveredStamp, change.stamp());
-                    }
-                }
-                if (near != null) {
-                    near.endChanges(changes.index());
-                }
-                var unused = servers.runIfSameLog(logGeneration, () -> reads.recordIndex(changes.index()));
-                delivered.advanceTo(changes.index());
-                if (source == null && !ended) {
-                    source = new Source(from, streamId);
-                    requestProgress();
-                }
-                opened.complete(null);
-                from.request(1);
-                if (near != null && !changes.changes().isEmpty()) {
-                    dropIfIdle(near, changes.changes().size());
-                }
-            }
-        }
-
-        /**
-         * A revoked role may be granted again, so an open listener keeps reconnecting, and a near cache resubscribes on its next read.
-         */
-        private void onRejected(RequestRejectedException rejection, boolean isAccessDenied) {
-            if (opened.isDone() && near == null && !StoreCacheHandle.isMissing(rejection)) {
-                if (!isRejected) {
-                    LOG.warn(
-                            "A listener receives no changes until a server accepts it again: {}",
-                            rejection.getMessage());
-                }
-                isRejected = true;
-                delivered.advanceTo(Long.MAX_VALUE); // writes do not wait for it meanwhile
-                return;
-            }
-            // A partition returns if a rollback has removed it.
-            dropped = isAccessDenied || Partition.isPartitionId(cacheId);
-            end();
-            if (near != null) {
-                near.missed();
-            }
-            opened.completeExceptionally(rejection);
-        }
-
-        /** Ends the feed of an unused near cache once it has cost more than reading the entries again would. */
-        private void dropIfIdle(BoundedStalenessCache cache, int changes) {
-            if (System.nanoTime() - reportsUntilNanos < 0) {
-                return;
-            }
-            long idle = idleChanges.addAndGet(changes);
-            if (idle > IDLE_CHANGES && idle > IDLE_CHANGES + cache.size()) {
-                dropped = true; // first, because the next read after missed() renews the feed
-                cache.missed();
-                close();
-            }
-        }
-
-        private synchronized void onStreamClosed(Member asked, @Nullable Throwable failure) {
-            if (ended) {
-                return;
-            }
-            LOG.debug("lost the change stream of cache {} from {}", cacheId, asked, failure);
-            source = null;
-            interruptedBefore = opened.isDone();
-            try {
-                if (isRejected && failure == null) {
-                    var unused = scheduler.schedule(this::open, REJECTED_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-                    return;
-                }
-                scheduler.execute(
-                        () -> servers.streamFailed(asked)); // it writes to sockets, and this may be a reader thread
-                long pause = servers.isInOutage() ? OUTAGE_PAUSE_MILLIS : ServerPool.PAUSE_MILLIS;
-                var unused = scheduler.schedule(this::open, pause, TimeUnit.MILLISECONDS);
-            } catch (RejectedExecutionException e) {
-                ended = true; // the store is closing
-            }
-        }
-
-        /** A member that was left behind never seems to lag, because its lost log is longer than the new one. */
-        private synchronized void forgetLog() {
-            deliveredStamp = 0; // the new leader's clock may be behind
-            logGeneration = servers.logGeneration();
-            ResponseStream old = stream;
-            if (!ended && old != null && member != null && !servers.isAdvertised(member)) {
-                stream = null;
-                delivered.advanceTo(-1);
-                if (near != null) {
-                    near.missed();
-                }
-                old.close();
-            }
-        }
-
-        private void end() {
-            ended = true;
-            source = null;
-            all.remove(this);
-            delivered.advanceTo(Long.MAX_VALUE);
-        }
-
-        @Override
-        public synchronized void close() {
-            end();
-            if (stream != null) {
-                stream.close();
-            }
-        }
+        List.copyOf(all).forEach(ChangeFeed::close);
     }
 }

@@ -593,7 +593,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     public Subscription subscribe(long cacheId, ChangeListener listener) {
         checkOpen();
         Runnable checkAvailable = availability(ReadLevel.EVENTUAL);
-        ChangeFeeds.Feed feed = feeds.open(cacheId, listener, null);
+        ChangeFeed feed = feeds.open(cacheId, listener, null);
         try {
             var unused = CircuitBreaker.poll(
                     feed.opened(), settings.operationTimeout().toNanos(), checkAvailable);

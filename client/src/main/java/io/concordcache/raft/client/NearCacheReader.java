@@ -47,7 +47,7 @@ final class NearCacheReader implements EntryReader {
     private final ClientCounters counters;
     private final LongAdder hits;
     private final HitReporter.Recorder recorder;
-    private ChangeFeeds.@Nullable Feed feed;
+    private @Nullable ChangeFeed feed;
     private volatile boolean subscribed;
     private volatile boolean ended;
 
@@ -293,7 +293,10 @@ final class NearCacheReader implements EntryReader {
 
     private synchronized void renewFeed() {
         if (feed != null) {
-            feed = feed.renew(copies.maxStalenessNanos());
+            if (feed.isDropped()) {
+                feed = feeds.open(cacheId, copies, copies);
+            }
+            feed.followLog(copies.maxStalenessNanos());
         }
     }
 

@@ -79,7 +79,7 @@ class ChangeFeedsTest {
                     new ServerPool(List.of(new Member("m1", "127.0.0.1", silent.getLocalPort())), channels, () -> {});
             ChangeFeeds feeds = new ChangeFeeds(
                     servers, channels, new RemoteReader(servers, timeout), scheduler, timeout, new ClientCounters());
-            ChangeFeeds.Feed feed = feeds.open(1, change -> {}, null);
+            ChangeFeed feed = feeds.open(1, change -> {}, null);
 
             int streams = 0;
             while (streams < 2) {
