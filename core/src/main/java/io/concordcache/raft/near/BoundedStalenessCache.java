@@ -37,8 +37,8 @@ public final class BoundedStalenessCache implements ChangeListener {
      */
     private record Freshness(long generation, long since) {}
 
-    /** A request for the index of the last acknowledged write, and when it was sent. */
-    public record Fence(long asked) {}
+    /** A request for the index of the last acknowledged write, when it was sent, and after how many interruptions of the feed. */
+    public record Fence(long asked, long interruptions) {}
 
     /** The latest fence, and the earliest time for the next one. */
     private record SentFence(Fence fence, long nextAt) {}
@@ -71,6 +71,7 @@ public final class BoundedStalenessCache implements ChangeListener {
     private volatile @Nullable Freshness fresh;
     private volatile @Nullable SentFence asking;
     private @Nullable FenceResponse answered;
+    private long interruptions;
 
     /** Creates an empty near cache, which must be closed. */
     public BoundedStalenessCache(NearBounds bounds, NearCachePool pool) {
@@ -208,6 +209,7 @@ public final class BoundedStalenessCache implements ChangeListener {
     /** Invalidates everything: the next changes may come from a member that lags behind the previous one. */
     @Override
     public synchronized void missed() {
+        interruptions++;
         begunIndex = NO_INDEX;
         endedIndex = NO_INDEX;
         fresh = null;
@@ -233,7 +235,7 @@ public final class BoundedStalenessCache implements ChangeListener {
         if (open != null && now - open.nextAt < 0) {
             return null; // another thread was faster
         }
-        Fence next = new Fence(now);
+        Fence next = new Fence(now, interruptions);
         asking = new SentFence(next, now + maxStalenessNanos / 3);
         return next;
     }
@@ -246,7 +248,10 @@ public final class BoundedStalenessCache implements ChangeListener {
     public synchronized void onFenceResponse(Fence fence, long index) {
         FenceResponse before = answered;
         // A fence that waits for the feed is not replaced by the next, or a lagging feed would never count as fresh.
-        if (before == null || fence.asked - before.fence.asked > maxStalenessNanos) {
+        // One from before an interruption is, because it may be old or refer to a lost log.
+        if (before == null
+                || before.fence.interruptions < fence.interruptions
+                || fence.asked - before.fence.asked > maxStalenessNanos) {
             answered = new FenceResponse(fence, index);
             refresh();
         }

@@ -75,6 +75,18 @@ class BoundedStalenessCacheTest {
     }
 
     @Test
+    void aResponseThatArrivesAfterAnInterruptionDoesNotBlockTheNextFence() {
+        BoundedStalenessCache.Fence late = copies.fence(0);
+        copies.missed();
+        copies.onFenceResponse(late, 100);
+        fence(1, 5);
+        feed(5);
+        load(3, 5);
+
+        assertThat(get()).isEqualTo(entry(3));
+    }
+
+    @Test
     void servesNothingBeforeAFeedAndAFence() {
         load(3, 5);
         feed(5);
