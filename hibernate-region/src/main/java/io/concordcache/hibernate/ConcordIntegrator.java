@@ -4,6 +4,7 @@ import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.event.InsertRefreshListener;
 import io.concordcache.hibernate.event.NaturalIdDeleteListener;
+import io.concordcache.hibernate.event.WatchedInsertListener;
 import io.concordcache.raft.log.Log;
 import java.util.Map;
 import org.hibernate.SessionFactory;
@@ -49,6 +50,7 @@ public final class ConcordIntegrator implements Integrator {
         });
         EventListenerRegistry events = services.requireService(EventListenerRegistry.class);
         events.appendListeners(EventType.REFRESH, new InsertRefreshListener());
+        events.appendListeners(EventType.POST_INSERT, new WatchedInsertListener());
         boolean hasNaturalIds =
                 metadata.getEntityBindings().stream().anyMatch(entity -> entity.getNaturalIdCacheRegionName() != null);
         if (hasNaturalIds) {

@@ -110,11 +110,14 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         return type == AccessType.READ_ONLY;
     }
 
+    /** Returns whether the role reads a table that is watched for changes by plain SQL. */
+    public final boolean isWatched() {
+        return context().freshness().watches(role);
+    }
+
     /** Returns whether a writer caches the state that it wrote. In a watched table, plain SQL may have changed the columns that it did not write. */
     final boolean cachesWrites() {
-        return storesValues()
-                && type != AccessType.NONSTRICT_READ_WRITE
-                && !context().freshness().watches(role);
+        return storesValues() && type != AccessType.NONSTRICT_READ_WRITE && !isWatched();
     }
 
     @Override
@@ -172,9 +175,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     private boolean send(TransactionSync transaction, Bytes state, BooleanSupplier sending) {
-        return context().freshness().watches(role)
-                ? transaction.sendAfterCommit(state, sending)
-                : sending.getAsBoolean();
+        return isWatched() ? transaction.sendAfterCommit(state, sending) : sending.getAsBoolean();
     }
 
     /** Other SQL than the loader's can return a deleted or restricted row, another tenant's, or computed values. */

@@ -1,18 +1,13 @@
 package io.concordcache.hibernate.event;
 
 import io.concordcache.hibernate.access.NaturalIdAccess;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.internal.PostDeleteEventListenerStandardImpl;
 import org.hibernate.event.service.spi.DuplicationStrategy;
 import org.hibernate.event.service.spi.EventListenerGroup;
-import org.hibernate.event.spi.AbstractEvent;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.event.spi.PostDeleteEvent;
 import org.hibernate.event.spi.PostDeleteEventListener;
 import org.hibernate.persister.entity.EntityPersister;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Locks the natural id of an entity that a stateful session deletes. Hibernate only evicts it, but a load before the
@@ -23,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NaturalIdDeleteListener extends PostDeleteEventListenerStandardImpl {
     private static final long serialVersionUID = 1;
-
-    /** Looked up by name, because its return type differs in Hibernate 6.6. */
-    private static final MethodHandle GET_SESSION = getSession();
 
     /** Whether this replaced the standard listener, and so must run the entity lifecycle callbacks. */
     private boolean callsBack;
@@ -50,31 +42,12 @@ public final class NaturalIdDeleteListener extends PostDeleteEventListenerStanda
         group.appendListener(new NaturalIdDeleteListener());
     }
 
-    private static MethodHandle getSession() {
-        try {
-            return MethodHandles.publicLookup().unreflect(AbstractEvent.class.getMethod("getSession"));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(
-                    "AbstractEvent.getSession is not available in this version of Hibernate", e);
-        }
-    }
-
-    private static @Nullable SharedSessionContractImplementor session(AbstractEvent event) {
-        try {
-            return (SharedSessionContractImplementor) GET_SESSION.invoke(event);
-        } catch (RuntimeException | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new IllegalStateException("cannot get the session of Hibernate event " + event, e);
-        }
-    }
-
     @Override
     public void onPostDelete(PostDeleteEvent event) {
         EntityPersister persister = event.getPersister();
         Object[] deleted = event.getDeletedState();
         if (deleted != null
-                && session(event) instanceof EventSource session
+                && EventSessions.of(event) instanceof EventSource session
                 && persister.getNaturalIdCacheAccessStrategy() instanceof NaturalIdAccess access) {
             Object naturalId = persister.getNaturalIdMapping().extractNaturalIdFromEntityState(deleted);
             access.lock(session, access.generateCacheKey(naturalId, persister, session));

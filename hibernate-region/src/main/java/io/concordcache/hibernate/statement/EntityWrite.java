@@ -71,6 +71,10 @@ final class EntityWrite {
                         && persister.getPropertyVersionability()[attribute]);
     }
 
+    boolean isIdGeneratedByInsert() {
+        return persister.getGenerator().generatedOnExecution();
+    }
+
     Object cacheKey() {
         return persister
                 .getCacheAccessStrategy()

@@ -139,7 +139,7 @@ public final class StatementInvalidator implements StatementListener {
         lockSpaces(session, graph.querySpacesOf(change.table()));
         for (Dependency dependency : graph.dependenciesOn(change.table())) {
             TransactionSync.of(session).recordWrite();
-            if (dependency.isAffectedBy(change)
+            if ((dependency.isAffectedBy(change) || mayReuseKey(dependency, change))
                     && CacheMapping.access(session.getFactory(), dependency.role()) instanceof DomainAccess access) {
                 List<Object> keys = unreportedKeys(session, dependency, change, writer, write);
                 if (keys == null) {
@@ -151,8 +151,15 @@ public final class StatementInvalidator implements StatementListener {
         }
     }
 
+    /** Returns whether an insert may take the key of a row that plain SQL has deleted, and that is still cached. */
+    private boolean mayReuseKey(Dependency dependency, TableChange change) {
+        return change.type() == MutationType.INSERT
+                && dependency.use() == Dependency.Use.PRIMARY_ROW
+                && context.freshness().watches(dependency.role());
+    }
+
     /** Returns the changed keys that Hibernate may not lock itself, or null if any may have changed. */
-    private static @Nullable List<Object> unreportedKeys(
+    private @Nullable List<Object> unreportedKeys(
             SharedSessionContractImplementor session,
             Dependency dependency,
             TableChange change,
@@ -170,6 +177,9 @@ public final class StatementInvalidator implements StatementListener {
         }
         if (write == null || role.kind() != Role.Kind.ENTITY) {
             return null;
+        }
+        if (mayReuseKey(dependency, change)) {
+            return write.isIdGeneratedByInsert() ? null : List.of(write.cacheKey());
         }
         return change.type() == MutationType.INSERT ? List.of() : List.of(write.cacheKey());
     }

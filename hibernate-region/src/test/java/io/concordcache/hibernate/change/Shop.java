@@ -6,6 +6,8 @@ import jakarta.persistence.Embeddable;
 import jakarta.persistence.EmbeddedId;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.ManyToOne;
@@ -13,6 +15,7 @@ import jakarta.persistence.MappedSuperclass;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OrderBy;
 import jakarta.persistence.Table;
+import jakarta.persistence.Version;
 import java.io.Serializable;
 import java.time.LocalDate;
 import java.util.List;
@@ -88,6 +91,24 @@ final class Shop {
     static class Offer extends Named {
         @Id
         long id;
+    }
+
+    @Entity(name = "Coupon")
+    @Cacheable
+    static class Coupon extends Named {
+        @Id
+        long id;
+
+        @Version
+        Integer version;
+    }
+
+    @Entity(name = "Ticket")
+    @Cacheable
+    static class Ticket extends Named {
+        @Id
+        @GeneratedValue(strategy = GenerationType.IDENTITY)
+        Long id;
     }
 
     @Entity(name = "Token")

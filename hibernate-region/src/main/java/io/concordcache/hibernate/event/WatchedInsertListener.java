@@ -1,0 +1,49 @@
+package io.concordcache.hibernate.event;
+
+import io.concordcache.hibernate.access.DomainAccess;
+import io.concordcache.hibernate.access.EntityAccess;
+import io.concordcache.hibernate.access.NaturalIdAccess;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import org.hibernate.event.spi.EventSource;
+import org.hibernate.event.spi.PostInsertEvent;
+import org.hibernate.event.spi.PostInsertEventListener;
+import org.hibernate.persister.entity.EntityPersister;
+
+/**
+ * Locks the id and the natural id that a stateful session inserts into a watched table. Until the next poll, they may still have the
+ * entries of a row that plain SQL has deleted. An identity column's value is known only after the statement. Thread-safe.
+ */
+public final class WatchedInsertListener implements PostInsertEventListener {
+    @Override
+    public void onPostInsert(PostInsertEvent event) {
+        if (!(EventSessions.of(event) instanceof EventSource session)) {
+            return;
+        }
+        EntityPersister persister = event.getPersister();
+        if (persister.getCacheAccessStrategy() instanceof EntityAccess access && access.isWatched()) {
+            lock(
+                    session,
+                    access,
+                    access.generateCacheKey(
+                            event.getId(), persister, session.getFactory(), session.getTenantIdentifier()));
+        }
+        if (persister.getNaturalIdCacheAccessStrategy() instanceof NaturalIdAccess access && access.isWatched()) {
+            Object naturalId = persister.getNaturalIdMapping().extractNaturalIdFromEntityState(event.getState());
+            if (naturalId != null) {
+                lock(session, access, access.generateCacheKey(naturalId, persister, session));
+            }
+        }
+    }
+
+    private static void lock(EventSource session, DomainAccess access, Object key) {
+        TransactionSync.of(session)
+                .lockForStatement(() -> access.lock(session, key))
+                .run();
+    }
+
+    /** Is abstract in Hibernate 6.6. */
+    @Override
+    public boolean requiresPostCommitHandling(EntityPersister persister) {
+        return false;
+    }
+}

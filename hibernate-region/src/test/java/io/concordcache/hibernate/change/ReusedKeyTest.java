@@ -1,0 +1,68 @@
+package io.concordcache.hibernate.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.hibernate.Stateless;
+import java.util.List;
+import java.util.Map;
+import org.hibernate.CacheMode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Hibernate inserts a row with a key that plain SQL has freed, before any poll has seen that. */
+@Tag("system")
+class ReusedKeyTest extends ChangeFixture {
+    enum Writer {
+        SESSION,
+        SESSION_IGNORING_THE_CACHE,
+        STATELESS_SESSION,
+        STATELESS_SESSION_WITHOUT_TRANSACTION
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theInsertIsVisibleAtOnce(Writer writer) {
+        app = open(
+                Map.of("hibernate.connection.autocommit", "true"),
+                Shop.Category.class,
+                Shop.Product.class,
+                Shop.Coupon.class,
+                Shop.Ticket.class);
+        change("insert into Coupon (id, version, name) values (1, 0, 'old'), (2, 0, 'kept');"
+                + "insert into Product (id, code, name) values (1, 'a', 'old');"
+                + "insert into Ticket (name) values ('old')");
+        List<Read> reused = List.of(find(Shop.Coupon.class, 1L), byCode("a"), find(Shop.Ticket.class, 1L));
+        reused.forEach(read -> read.caches("old"));
+        find(Shop.Coupon.class, 2L).caches("kept");
+        Shop.Coupon coupon = new Shop.Coupon();
+        coupon.id = 1;
+        Shop.Product product = new Shop.Product();
+        product.id = 2;
+        product.code = "a";
+
+        sql("delete from Coupon where id = 1; delete from Product; truncate Ticket restart identity");
+        for (Shop.Named entity : List.of(coupon, product, new Shop.Ticket())) {
+            entity.name = "new";
+            insert(writer, entity);
+        }
+
+        assertThat(reused).map(Read::get).containsExactly("new", "new", "new");
+        find(Shop.Coupon.class, 2L).stillHits("kept");
+        reused.forEach(read -> read.caches("new"));
+    }
+
+    private void insert(Writer writer, Object entity) {
+        switch (writer) {
+            case SESSION -> app.inTransaction(session -> session.persist(entity));
+            case SESSION_IGNORING_THE_CACHE ->
+                app.inTransaction(session -> {
+                    session.setCacheMode(CacheMode.IGNORE);
+                    session.persist(entity);
+                });
+            case STATELESS_SESSION -> app.inStatelessTransaction(session -> Stateless.insert(session, entity));
+            case STATELESS_SESSION_WITHOUT_TRANSACTION ->
+                app.inStatelessSession(session -> Stateless.insert(session, entity));
+        }
+    }
+}
