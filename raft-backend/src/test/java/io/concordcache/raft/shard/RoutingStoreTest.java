@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -402,6 +403,23 @@ class RoutingStoreTest {
 
         assertThat(write.join().get(0).held()).isTrue();
         assertThat(client.get(lost.get(1))).isNull();
+    }
+
+    @Test
+    void aTimeoutNamesTheShardThatIsStillBeingConnected() {
+        shards.add("b");
+        Bytes key = keysOf("b").get(0);
+        shards.shard("home").operationTimeout = Duration.ofSeconds(1);
+        AtomicBoolean responds = new AtomicBoolean();
+        TestCache client = TestCache.open(shards.connectSlowly(responds::get));
+
+        assertThatThrownBy(() -> client.get(key))
+                .isInstanceOf(StoreUnavailableException.class)
+                .hasMessageContaining("shard 'b' has not responded");
+
+        responds.set(true);
+        await().ignoreExceptionsInstanceOf(StoreUnavailableException.class)
+                .until(() -> client.put(key).held());
     }
 
     @Test

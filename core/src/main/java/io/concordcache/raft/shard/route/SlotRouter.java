@@ -266,6 +266,12 @@ final class SlotRouter {
             if (suspension != null) {
                 return new StoreUnavailableException(outcome + ": " + suspension);
             }
+            for (ShardConnection shard : directory.connections()) {
+                if (shard.state() == null) {
+                    return new StoreUnavailableException(outcome + ": shard '"
+                            + shard.shard().name() + "' has not responded; see: concord shards list");
+                }
+            }
             return new StoreUnavailableException(outcome + ": no shard serves a hash slot of the cache '" + name
                     + "', because it is moving or its shard lost data; see: concord shards list");
         }
