@@ -1,9 +1,7 @@
 package io.concordcache.hibernate.event;
 
-import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.access.EntityAccess;
 import io.concordcache.hibernate.access.NaturalIdAccess;
-import io.concordcache.hibernate.transaction.TransactionSync;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.event.spi.PostInsertEvent;
 import org.hibernate.event.spi.PostInsertEventListener;
@@ -21,24 +19,17 @@ public final class WatchedInsertListener implements PostInsertEventListener {
         }
         EntityPersister persister = event.getPersister();
         if (persister.getCacheAccessStrategy() instanceof EntityAccess access && access.isWatched()) {
-            lock(
+            access.lockAfterStatement(
                     session,
-                    access,
                     access.generateCacheKey(
                             event.getId(), persister, session.getFactory(), session.getTenantIdentifier()));
         }
         if (persister.getNaturalIdCacheAccessStrategy() instanceof NaturalIdAccess access && access.isWatched()) {
             Object naturalId = persister.getNaturalIdMapping().extractNaturalIdFromEntityState(event.getState());
             if (naturalId != null) {
-                lock(session, access, access.generateCacheKey(naturalId, persister, session));
+                access.lockAfterStatement(session, access.generateCacheKey(naturalId, persister, session));
             }
         }
-    }
-
-    private static void lock(EventSource session, DomainAccess access, Object key) {
-        TransactionSync.of(session)
-                .lockForStatement(() -> access.lock(session, key))
-                .run();
     }
 
     /** Is abstract in Hibernate 6.6. */
