@@ -212,11 +212,6 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         }
     }
 
-    /** Locks a key that Hibernate will not unlock. Without a transaction, this only invalidates it. */
-    public final void lockAfterStatement(SharedSessionContractImplementor session, Object key) {
-        TransactionSync.of(session).lockForStatement(() -> lock(session, key)).run();
-    }
-
     /** Locks the key of a new row, which no tenant has cached. */
     final void lockNew(SharedSessionContractImplementor session, Object key) {
         TransactionSync transaction = TransactionSync.of(session);

@@ -8,18 +8,19 @@ import org.hibernate.event.spi.PostInsertEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 
 /**
- * Locks the id and the natural id that a stateful session inserts into a watched table. Until the next poll, they may still have the
- * entries of a row that plain SQL has deleted. An identity column's value is known only after the statement. Thread-safe.
+ * Locks the id and the natural id that a stateful session's transaction inserts into a watched table. Until the next poll, they may
+ * still have the entries of a row that plain SQL has deleted. An identity column's value is known only after the statement.
+ * Thread-safe.
  */
 public final class WatchedInsertListener implements PostInsertEventListener {
     @Override
     public void onPostInsert(PostInsertEvent event) {
-        if (!(EventSessions.of(event) instanceof EventSource session)) {
+        if (!(EventSessions.of(event) instanceof EventSource session) || !session.isTransactionInProgress()) {
             return;
         }
         EntityPersister persister = event.getPersister();
         if (persister.getCacheAccessStrategy() instanceof EntityAccess access && access.isWatched()) {
-            access.lockAfterStatement(
+            access.lock(
                     session,
                     access.generateCacheKey(
                             event.getId(), persister, session.getFactory(), session.getTenantIdentifier()));
@@ -27,7 +28,7 @@ public final class WatchedInsertListener implements PostInsertEventListener {
         if (persister.getNaturalIdCacheAccessStrategy() instanceof NaturalIdAccess access && access.isWatched()) {
             Object naturalId = persister.getNaturalIdMapping().extractNaturalIdFromEntityState(event.getState());
             if (naturalId != null) {
-                access.lockAfterStatement(session, access.generateCacheKey(naturalId, persister, session));
+                access.lock(session, access.generateCacheKey(naturalId, persister, session));
             }
         }
     }

@@ -9,10 +9,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.hibernate.Version;
 import org.hibernate.engine.OptimisticLockStyle;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
+import org.hibernate.generator.Generator;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.proxy.HibernateProxy;
@@ -71,8 +73,12 @@ final class EntityWrite {
                         && persister.getPropertyVersionability()[attribute]);
     }
 
-    boolean isIdGeneratedByInsert() {
-        return persister.getGenerator().generatedOnExecution();
+    /** Hibernate 6.6's stateless session sets every generated id after the statement. */
+    boolean hasIdBeforeInsert() {
+        Generator generator = persister.getGenerator();
+        return Version.getVersionString().startsWith("6.")
+                ? generator.getClass().getName().equals("org.hibernate.id.Assigned") // deprecated in 7
+                : !generator.generatedOnExecution();
     }
 
     Object cacheKey() {

@@ -169,6 +169,12 @@ public final class StatementInvalidator implements StatementListener {
         if (!dependency.isPerEntry() || !role.name().equals(writer)) {
             return write == null ? null : write.collectionKeys(dependency);
         }
+        // In a stateful session's transaction, WatchedInsertListener locks the exact keys before the commit.
+        if (mayReuseKey(dependency, change) && !(session instanceof EventSource && session.isTransactionInProgress())) {
+            return write != null && role.kind() == Role.Kind.ENTITY && write.hasIdBeforeInsert()
+                    ? List.of(write.cacheKey())
+                    : null;
+        }
         if (session instanceof EventSource) {
             // A forced version increment has no instance, and Hibernate 6.6 does not report it.
             return write == null && role.kind() == Role.Kind.ENTITY && change.type() == MutationType.UPDATE
@@ -177,9 +183,6 @@ public final class StatementInvalidator implements StatementListener {
         }
         if (write == null || role.kind() != Role.Kind.ENTITY) {
             return null;
-        }
-        if (mayReuseKey(dependency, change)) {
-            return write.isIdGeneratedByInsert() ? null : List.of(write.cacheKey());
         }
         return change.type() == MutationType.INSERT ? List.of() : List.of(write.cacheKey());
     }

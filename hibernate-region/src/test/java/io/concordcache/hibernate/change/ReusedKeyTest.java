@@ -1,8 +1,10 @@
 package io.concordcache.hibernate.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.hibernate.Stateless;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import org.hibernate.CacheMode;
@@ -13,9 +15,19 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Hibernate inserts a row with a key that plain SQL has freed, before any poll has seen that. */
 @Tag("system")
 class ReusedKeyTest extends ChangeFixture {
+    /** Without a query cache, whose locks would also make an insert fail in an outage. */
+    private static final Map<String, String> SETTINGS = Map.of(
+            "hibernate.connection.autocommit",
+            "true",
+            "hibernate.allow_update_outside_transaction",
+            "true",
+            "hibernate.cache.use_query_cache",
+            "false");
+
     enum Writer {
         SESSION,
         SESSION_IGNORING_THE_CACHE,
+        SESSION_WITHOUT_TRANSACTION,
         STATELESS_SESSION,
         STATELESS_SESSION_WITHOUT_TRANSACTION
     }
@@ -24,15 +36,18 @@ class ReusedKeyTest extends ChangeFixture {
     @EnumSource
     void theInsertIsVisibleAtOnce(Writer writer) {
         app = open(
-                Map.of("hibernate.connection.autocommit", "true"),
+                SETTINGS,
                 Shop.Category.class,
                 Shop.Product.class,
                 Shop.Coupon.class,
-                Shop.Ticket.class);
+                Shop.Ticket.class,
+                Shop.Receipt.class);
         change("insert into Coupon (id, version, name) values (1, 0, 'old'), (2, 0, 'kept');"
                 + "insert into Product (id, code, name) values (1, 'a', 'old');"
+                + "insert into Receipt (id, name) values (1, 'old');"
                 + "insert into Ticket (name) values ('old')");
-        List<Read> reused = List.of(find(Shop.Coupon.class, 1L), byCode("a"), find(Shop.Ticket.class, 1L));
+        List<Read> reused = List.of(
+                find(Shop.Coupon.class, 1L), byCode("a"), find(Shop.Ticket.class, 1L), find(Shop.Receipt.class, 1L));
         reused.forEach(read -> read.caches("old"));
         find(Shop.Coupon.class, 2L).caches("kept");
         Shop.Coupon coupon = new Shop.Coupon();
@@ -41,15 +56,26 @@ class ReusedKeyTest extends ChangeFixture {
         product.id = 2;
         product.code = "a";
 
-        sql("delete from Coupon where id = 1; delete from Product; truncate Ticket restart identity");
-        for (Shop.Named entity : List.of(coupon, product, new Shop.Ticket())) {
+        sql("delete from Coupon where id = 1; delete from Product; truncate Ticket, Receipt restart identity");
+        for (Shop.Named entity : List.of(coupon, product, new Shop.Ticket(), new Shop.Receipt())) {
             entity.name = "new";
             insert(writer, entity);
         }
 
-        assertThat(reused).map(Read::get).containsExactly("new", "new", "new");
+        assertThat(reused).map(Read::get).containsOnly("new");
         find(Shop.Coupon.class, 2L).stillHits("kept");
         reused.forEach(read -> read.caches("new"));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anInsertThatCannotLockIsNotCommitted(Writer writer) throws SQLException {
+        app = open(SETTINGS, Shop.Coupon.class);
+        store.close();
+
+        assertThatThrownBy(() -> insert(writer, new Shop.Coupon())).hasStackTraceContaining("on-unavailable");
+
+        assertThat(count("Coupon")).isZero();
     }
 
     private void insert(Writer writer, Object entity) {
@@ -59,6 +85,11 @@ class ReusedKeyTest extends ChangeFixture {
                 app.inTransaction(session -> {
                     session.setCacheMode(CacheMode.IGNORE);
                     session.persist(entity);
+                });
+            case SESSION_WITHOUT_TRANSACTION ->
+                app.inSession(session -> {
+                    session.persist(entity);
+                    session.flush();
                 });
             case STATELESS_SESSION -> app.inStatelessTransaction(session -> Stateless.insert(session, entity));
             case STATELESS_SESSION_WITHOUT_TRANSACTION ->

@@ -103,6 +103,14 @@ final class Shop {
         Integer version;
     }
 
+    @Entity(name = "Receipt")
+    @Cacheable
+    static class Receipt extends Named {
+        @Id
+        @GeneratedValue
+        Long id;
+    }
+
     @Entity(name = "Ticket")
     @Cacheable
     static class Ticket extends Named {
