@@ -56,10 +56,23 @@ public final class DurableFiles {
         try (var channel = AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         } catch (IOException e) {
-            // The JDK reports errno only as text. Any other failure, EIO above all, must not be ignored.
-            if (!(e instanceof AccessDeniedException) && !"Invalid argument".equals(e.getMessage())) {
+            // Any other failure, EIO above all, must not be ignored.
+            if (!(e instanceof AccessDeniedException) && !isEinval(e)) {
                 throw e;
             }
+        }
+    }
+
+    /** The JDK reports errno only as text, which glibc translates. On Linux, an fsync of /dev/null yields the current text. */
+    private static boolean isEinval(IOException failure) {
+        if ("Invalid argument".equals(failure.getMessage())) {
+            return true;
+        }
+        try (var channel = AsynchronousFileChannel.open(Path.of("/dev/null"), StandardOpenOption.READ)) {
+            channel.force(true);
+            return false;
+        } catch (IOException einval) {
+            return String.valueOf(einval.getMessage()).equals(failure.getMessage());
         }
     }
 
