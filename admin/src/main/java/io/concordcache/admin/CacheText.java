@@ -7,6 +7,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.store.ExpiryAttribute;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,8 +41,13 @@ public final class CacheText {
                 rule,
                 maxEntries == null ? CacheDefinition.UNBOUNDED : maxEntries,
                 maxBytes == null ? CacheDefinition.UNBOUNDED : maxBytes,
-                new TreeMap<>(
-                        Map.of("key-type", "java.lang.Object", "value-type", "java.lang.Object", "expiry", "by rule")));
+                new TreeMap<>(Map.of(
+                        "key-type",
+                        "java.lang.Object",
+                        "value-type",
+                        "java.lang.Object",
+                        ExpiryAttribute.NAME,
+                        ExpiryAttribute.BY_RULE)));
         definition = source(maxEntries).mark(CacheProperty.MAX_ENTRIES, definition);
         definition = source(maxBytes).mark(CacheProperty.MAX_BYTES, definition);
         return source(timeToLive).mark(CacheProperty.TIME_TO_LIVE, definition);

@@ -25,6 +25,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
+import io.concordcache.raft.store.ExpiryAttribute;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreException;
@@ -226,7 +227,7 @@ final class CacheComponents<K, V> {
             LOG.warn(
                     "the entries of cache '{}' expire {} now, but this node lacks that policy; its writes keep the previous expiry",
                     name,
-                    DefinitionTranslator.expiryAttribute(now.definition()));
+                    ExpiryAttribute.of(now.definition()));
         }
     }
 

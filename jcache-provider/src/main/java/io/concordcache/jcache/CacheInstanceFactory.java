@@ -5,6 +5,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.store.ExpiryAttribute;
 import io.concordcache.raft.store.Tracing;
 import java.util.Map;
 import javax.cache.CacheException;
@@ -25,10 +26,9 @@ final class CacheInstanceFactory {
     ConcordCache<?, ?> create(CacheInfo info) {
         CacheDefinition definition = info.definition();
         String name = definition.name();
-        if (!DefinitionTranslator.isByRule(definition)) {
-            throw new CacheException(
-                    "the cache '" + name + "' expires its entries " + DefinitionTranslator.expiryAttribute(definition)
-                            + ", which getCache cannot instantiate; call createCache with the cache's configuration");
+        if (!ExpiryAttribute.isByRule(definition)) {
+            throw new CacheException("the cache '" + name + "' expires its entries " + ExpiryAttribute.of(definition)
+                    + ", which getCache cannot instantiate; call createCache with the cache's configuration");
         }
         String integration = definition.attributes().get(CacheProperty.CREATED_WITH);
         if (integration != null) {
@@ -88,7 +88,7 @@ final class CacheInstanceFactory {
         }
         return attributes.containsKey(DefinitionTranslator.KEY_TYPE)
                 && !attributes.containsKey(CacheProperty.CREATED_WITH)
-                && DefinitionTranslator.isByRule(definition)
+                && ExpiryAttribute.isByRule(definition)
                 && !CacheDefinition.isReserved(definition.name())
                 && !(definition.isPartitioned() && manager.store().metrics().member() != null);
     }

@@ -10,6 +10,7 @@ import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.store.ExpiryAttribute;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -22,9 +23,6 @@ import javax.cache.CacheException;
 final class DefinitionTranslator {
     static final String KEY_TYPE = "key-type";
     static final String VALUE_TYPE = "value-type";
-    private static final String EXPIRY = "expiry";
-    private static final String BY_RULE = "by rule";
-    private static final String BY_POLICY = "by policy ";
 
     private DefinitionTranslator() {}
 
@@ -38,7 +36,9 @@ final class DefinitionTranslator {
         TreeMap<String, String> attributes = new TreeMap<>();
         attributes.put(KEY_TYPE, configuration.getKeyType().getName());
         attributes.put(VALUE_TYPE, configuration.getValueType().getName());
-        attributes.put(EXPIRY, expiry.isEvaluatedLocally() ? BY_POLICY + policy(expiry) : BY_RULE);
+        attributes.put(
+                ExpiryAttribute.NAME,
+                expiry.isEvaluatedLocally() ? ExpiryAttribute.byPolicy(policy(expiry)) : ExpiryAttribute.BY_RULE);
         if (configuration.isReadThrough() || configuration.isWriteThrough()) {
             String writes = configuration.isReadThrough() ? "read-through and write-through" : "write-through";
             attributes.put(CacheProperty.CREATED_WITH, configuration.isWriteThrough() ? writes : "read-through");
@@ -107,30 +107,17 @@ final class DefinitionTranslator {
     }
 
     /**
-     * Returns whether expiry follows a rule kept in the store, rather than a custom policy that only its configuring
-     * node can call.
-     */
-    static boolean isByRule(CacheDefinition definition) {
-        return definition.attributes().getOrDefault(EXPIRY, BY_RULE).equals(BY_RULE);
-    }
-
-    /** Returns the expiry attribute of a definition. */
-    static String expiryAttribute(CacheDefinition definition) {
-        return definition.attributes().getOrDefault(EXPIRY, BY_RULE);
-    }
-
-    /**
      * Applies the expiry of a changed definition to an open cache. Returns false if it names a policy that this node
      * lacks.
      */
     static boolean applyExpiry(ExpiryEvaluator expiry, CacheDefinition now) {
-        if (isByRule(now)) {
+        if (ExpiryAttribute.isByRule(now)) {
             ExpiryRule rule = now.expiry();
             boolean isFirst = !Amendment.isIn(now) && expiry.isStandard() && rule.equals(expiry.rule());
             expiry.overrideWith(isFirst ? null : rule);
             return true;
         }
-        if (expiryAttribute(now).equals(BY_POLICY + policy(expiry))) {
+        if (ExpiryAttribute.of(now).equals(ExpiryAttribute.byPolicy(policy(expiry)))) {
             expiry.overrideWith(null);
             return true;
         }

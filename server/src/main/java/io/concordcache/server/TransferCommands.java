@@ -13,6 +13,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.shard.route.RoutingStore;
+import io.concordcache.raft.store.ExpiryAttribute;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -175,9 +176,7 @@ final class TransferCommands {
                 return Expiry.after(millisLeft);
             }
             Expiry expiry = cache.expiry().onCreation();
-            if (!warnedOfPolicy
-                    && expiry.equals(Expiry.ETERNAL)
-                    && cache.attributes().getOrDefault("expiry", "").startsWith("by policy")) {
+            if (!warnedOfPolicy && expiry.equals(Expiry.ETERNAL) && !ExpiryAttribute.isByRule(cache)) {
                 warnedOfPolicy = true;
                 target.printError(
                         "warning: cache '" + cacheName + "' has a custom ExpiryPolicy, which only applications"

@@ -23,9 +23,6 @@ public enum CacheProperty {
     /** The attribute that records which setting decided whether a cache is partitioned; absent if none did. */
     public static final String PARTITIONED_FROM = "partitioned-from";
 
-    private static final String EXPIRY = "expiry";
-    private static final String BY_RULE = "by rule";
-
     private final String key;
 
     CacheProperty(String key) {
@@ -60,15 +57,15 @@ public enum CacheProperty {
             case MAX_ENTRIES -> one.maxEntries() == other.maxEntries();
             case MAX_BYTES -> one.maxBytes() == other.maxBytes();
             case TIME_TO_LIVE ->
-                one.expiry().equals(other.expiry()) && policy(one).equals(policy(other));
+                one.expiry().equals(other.expiry()) && ExpiryAttribute.of(one).equals(ExpiryAttribute.of(other));
         };
     }
 
     /** Returns a copy of the target with this property's value and origin taken from the source. */
     public CacheDefinition copy(CacheDefinition source, CacheDefinition target) {
         TreeMap<String, String> attributes = new TreeMap<>(target.attributes());
-        if (this == TIME_TO_LIVE && !policy(source).equals(policy(target))) {
-            attributes.put(EXPIRY, policy(source));
+        if (this == TIME_TO_LIVE && !ExpiryAttribute.of(source).equals(ExpiryAttribute.of(target))) {
+            attributes.put(ExpiryAttribute.NAME, ExpiryAttribute.of(source));
         }
         CacheDefinition copy = new CacheDefinition(
                 target.name(),
@@ -88,9 +85,5 @@ public enum CacheProperty {
             attributes.remove(property.attribute());
         }
         return attributes;
-    }
-
-    private static String policy(CacheDefinition definition) {
-        return definition.attributes().getOrDefault(EXPIRY, BY_RULE);
     }
 }

@@ -226,9 +226,8 @@ public final class Definitions {
 
     /** Describes the expiry of a definition. */
     private static String describeExpiry(CacheDefinition definition) {
-        String policy = definition.attributes().get("expiry");
-        if (policy != null && policy.startsWith("by policy")) {
-            return policy;
+        if (!ExpiryAttribute.isByRule(definition)) {
+            return ExpiryAttribute.of(definition);
         }
         ExpiryRule rule = definition.expiry();
         String creation = format(rule.onCreation());
