@@ -288,6 +288,7 @@ final class ChangeFeed implements CacheStore.Subscription {
             return;
         }
         if (failure != null) {
+            isRejected = false; // so that the feed fails over
             problem = String.valueOf(failure.getMessage());
         } else if (response instanceof Response.Evicted evicted) {
             Change change = new Change(Change.Kind.EVICTED, cacheId, Bytes.EMPTY, null, null, evicted.lastStamp());
