@@ -1,6 +1,7 @@
 package io.concordcache.raft.member;
 
 import io.concordcache.raft.cluster.Disks;
+import io.concordcache.raft.member.rpc.ChangeStreams;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
@@ -134,6 +135,10 @@ public final class LocalCluster implements AutoCloseable {
 
     public synchronized MemberStore store(String id) {
         return running.get(id);
+    }
+
+    public ChangeStreams changeStreams(String id) {
+        return store(id).components().changeStreams;
     }
 
     synchronized List<MemberStore> stores() {

@@ -95,6 +95,7 @@ public final class ChangeStreams {
             }
         }
         all.add(stream);
+        stream.check(); // checkAll may have run since the request was authorized
         stream.activate();
         sink.onCancel(() -> {
             stream.close();
