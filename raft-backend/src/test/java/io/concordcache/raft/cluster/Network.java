@@ -3,6 +3,8 @@ package io.concordcache.raft.cluster;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -124,12 +126,23 @@ public final class Network implements AutoCloseable {
                 if (namespace.startsWith(PREFIX)
                         && ProcessHandle.of(Long.parseLong(namespace.split("-")[2]))
                                 .isEmpty()) {
-                    ip("netns", "del", namespace);
+                    removeLeftover(namespace);
                 }
             }
         } catch (IOException e) {
             throw new IllegalStateException(
                     "these tests partition networks, which needs root and the command ip (package iproute2)", e);
+        }
+    }
+
+    private static void removeLeftover(String namespace) {
+        try {
+            ip("netns", "del", namespace);
+        } catch (IllegalStateException e) {
+            // A parallel test JVM may have removed it first.
+            if (Files.exists(Path.of("/run/netns", namespace))) {
+                throw e;
+            }
         }
     }
 
