@@ -23,6 +23,8 @@ final class RemedySelector {
     /** The health of a member without a problem of its own quotes that of another, after that member's name. */
     private static final Pattern QUOTED_PROBLEM = Pattern.compile("([^;]*; )?m\\d+: ");
 
+    private static final Pattern TAIL_SEPARATOR = Pattern.compile(ServerHandle.TAIL_SEPARATOR, Pattern.LITERAL);
+
     record Advice(Remedy remedy, String member) {}
 
     private final boolean mayRecover;
@@ -87,7 +89,10 @@ final class RemedySelector {
 
     private static Optional<Advice> adviceOf(HealthProbeResult probe) {
         boolean isQuoted = QUOTED_PROBLEM.matcher(probe.problem()).lookingAt();
-        return Remedy.namedIn(probe.problem())
+        return TAIL_SEPARATOR
+                .splitAsStream(probe.problem())
+                .flatMap(line -> Remedy.namedIn(line).stream())
+                .reduce((earlier, later) -> later) // a log also has advice that no longer holds
                 .filter(remedy -> !probe.isReady() && (!isQuoted || remedy == Remedy.RECOVER))
                 .map(remedy -> new Advice(remedy, probe.member()));
     }

@@ -64,6 +64,14 @@ class RemedySelectorTest {
     }
 
     @Test
+    void theLatestAdviceInALogCounts() {
+        HealthProbeResult exited =
+                failing("m1", "exited; log: " + RECOVER + " | not a member; run: concord members add m1 | closed");
+        assertThat(afterPatience(triage, exited, new HealthProbeResult("m2", 0, true, true, "")))
+                .contains(new Advice(Remedy.ADD, "m1"));
+    }
+
+    @Test
     void aRemedyMustWorkAtTheFirstTry() {
         HealthProbeResult orphan = failing("m1", "it belongs to another cluster. Move the directory away");
         assertThat(afterPatience(triage, orphan)).contains(new Advice(Remedy.REMOVE_DIRECTORY, "m1"));

@@ -14,6 +14,8 @@ import java.util.List;
  * @param logOffset where its output begins in the log, which it shares with earlier processes of the member
  */
 record ServerHandle(Member member, Process process, Path log, long logOffset) {
+    static final String TAIL_SEPARATOR = " | ";
+
     private static final int TAIL_LINES = 3;
 
     String name() {
@@ -34,6 +36,6 @@ record ServerHandle(Member member, Process process, Path log, long logOffset) {
 
     String outputTail() {
         List<String> lines = output().lines().toList();
-        return String.join(" | ", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
+        return String.join(TAIL_SEPARATOR, lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
     }
 }
