@@ -26,7 +26,8 @@ final class LibraryThreads {
 
     /**
      * Starts the JVM's permanent thread for the timeouts of futures. It references the class loaders of the thread and
-     * the stack that first need it, so a pool thread starts it, with only JDK code on its stack.
+     * the stack that first need it, so a pool thread starts it, with only JDK code on its stack. Both inherit the root
+     * thread group, because a launcher such as Maven's {@code exec:java} waits for all threads of the application's.
      */
     static void startJdkTimer() {
         if (!CAN_BE_UNLOADED) {
@@ -36,13 +37,24 @@ final class LibraryThreads {
         var unused =
                 trigger.thenRunAsync(() -> {}, CompletableFuture.delayedExecutor(0, TimeUnit.SECONDS, Runnable::run));
         ForkJoinPool pool = new ForkJoinPool(1);
-        var unusedTrigger = trigger.completeAsync(() -> true, pool);
-        pool.shutdown();
+        Runnable submit = () -> {
+            var unusedTrigger = trigger.completeAsync(() -> true, pool);
+            pool.shutdown();
+        };
+        new Thread(rootThreadGroup(), submit, "concord-timer-starter").start();
         try {
             boolean unusedResult = pool.awaitTermination(TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private static ThreadGroup rootThreadGroup() {
+        ThreadGroup group = Thread.currentThread().getThreadGroup();
+        while (group.getParent() != null) {
+            group = group.getParent();
+        }
+        return group;
     }
 
     /**
