@@ -18,6 +18,7 @@ import io.concordcache.hibernate.statement.StatementInvalidator;
 import io.concordcache.hibernate.statement.StatementListener;
 import io.concordcache.hibernate.store.JdbcOutbox;
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.SharedTransaction;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.log.Log;
@@ -46,8 +47,7 @@ final class SessionFactoryCache implements RegionContext {
     private final ValueCodec values;
     private final KeyCodec keys;
     private final FreshnessGate freshness;
-    private final SharedTransaction.JtaRegistry<TransactionSync> jtaTransactions =
-            new SharedTransaction.JtaRegistry<>();
+    private final SharedTransaction.JtaRegistry<SessionLocks> jtaTransactions = new SharedTransaction.JtaRegistry<>();
     private final StatementListener invalidator = new StatementInvalidator(this);
     private final ChangeMetrics changeMetrics = new ChangeMetrics();
     private volatile @Nullable SessionFactoryImplementor sessionFactory;

@@ -78,7 +78,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                 && region.isUsable()
                 && context().freshness().allows(role, session.getTenantIdentifierValue() != null)
                 && !isBypassedBy(session, entity)
-                && !TransactionSync.of(session).isPending(region, key);
+                && !TransactionSync.of(session).locks().isPending(region, key);
     }
 
     private boolean storesValues() {
@@ -175,13 +175,14 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     private boolean send(TransactionSync transaction, Bytes state, BooleanSupplier sending) {
-        return isWatched() ? transaction.sendAfterCommit(state, sending) : sending.getAsBoolean();
+        return isWatched() ? transaction.reads().sendAfterCommit(state, sending) : sending.getAsBoolean();
     }
 
     /** Other SQL than the loader's can return a deleted or restricted row, another tenant's, or computed values. */
     private boolean mayCacheLoads(TransactionSync transaction) {
-        return !transaction.hasPending()
-                && Objects.equals(transaction.nativeSql(), context().mapping().loaderSql(role));
+        return !transaction.locks().hasPending()
+                && Objects.equals(
+                        transaction.origin().nativeSql(), context().mapping().loaderSql(role));
     }
 
     /** Replaces the entry, or evicts it if the loaded state cannot be stored or may be uncommitted. */
@@ -205,10 +206,11 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         TransactionSync transaction = TransactionSync.of(session);
         boolean isShared = (session.getTenantIdentifierValue() != null || hasTenants())
                 && !context().mapping().isPerTenant(role);
-        if ((isShared || hasAmbiguousKeys() || transaction.isRootTenant()) && transaction.mayWrite()) {
-            transaction.lockAll(region);
+        if ((isShared || hasAmbiguousKeys() || transaction.isRootTenant())
+                && transaction.locks().mayWrite()) {
+            transaction.locks().lockAll(region);
         } else {
-            transaction.lock(region, bytes(key));
+            transaction.locks().lock(region, bytes(key));
         }
     }
 
@@ -216,7 +218,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     final void lockNew(SharedSessionContractImplementor session, Object key) {
         TransactionSync transaction = TransactionSync.of(session);
         if (cachesWrites() && !transaction.isRootTenant()) {
-            transaction.lock(region, bytes(key));
+            transaction.locks().lock(region, bytes(key));
         }
     }
 
@@ -229,14 +231,14 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     public final void lockAll(SharedSessionContractImplementor session) {
-        TransactionSync.of(session).lockAll(region);
+        TransactionSync.of(session).locks().lockAll(region);
     }
 
     /** Records the value that the transaction wrote. Returns whether it will be cached, barring a concurrent write. */
     final boolean fill(SharedSessionContractImplementor session, Object key, @Nullable Object value) {
         Bytes bytes =
                 value == null || !cachesWrites() ? null : context().values().write(region.getName(), tag.get(), value);
-        boolean isFilled = TransactionSync.of(session).fill(region, bytes(key), bytes);
+        boolean isFilled = TransactionSync.of(session).locks().fill(region, bytes(key), bytes);
         if (isFilled && bytes != null && region.isOpen()) {
             region.writer().recordSent(bytes(key), bytes);
         }
@@ -247,13 +249,13 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     public final void recordRefresh(SharedSessionContractImplementor session, Object key, Object value) {
         Bytes bytes = cachesWrites() ? context().values().write(region.getName(), tag.get(), value) : null;
         if (bytes != null) {
-            TransactionSync.of(session).recordRefresh(region, bytes(key), bytes);
+            TransactionSync.of(session).locks().recordRefresh(region, bytes(key), bytes);
         }
     }
 
     @Override
     public final void unlockItem(SharedSessionContractImplementor session, Object key, @Nullable SoftLock lock) {
-        TransactionSync.of(session).release(region, bytes(key));
+        TransactionSync.of(session).locks().release(region, bytes(key));
     }
 
     @Override
@@ -264,7 +266,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     /** Also locks collections and query spaces, because a wrapped region factory does not observe bulk statements. */
     @Override
     public final void removeAll(SharedSessionContractImplementor session) {
-        TransactionSync.of(session).recordWrite();
+        TransactionSync.of(session).locks().recordWrite();
         lockAll(session);
         lockOwned(session, role.name());
         if (!session.isEventSource()) {

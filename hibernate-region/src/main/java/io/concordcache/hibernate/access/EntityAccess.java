@@ -83,7 +83,7 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
             @Nullable Object currentVersion,
             @Nullable Object previousVersion) {
         checkWritable();
-        TransactionSync.of(session).recordWrite();
+        TransactionSync.of(session).locks().recordWrite();
         return false;
     }
 

@@ -43,7 +43,7 @@ public final class DomainReader {
             region.counters().miss();
             return null;
         }
-        region.countHit(!TransactionSync.of(session).takeArrival(region, key.bytes()) && isLocal);
+        region.countHit(!TransactionSync.of(session).reads().takeArrival(region, key.bytes()) && isLocal);
         return value;
     }
 

@@ -73,7 +73,9 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         if (query != null && query.setOnEnd(null)) {
             counters().miss();
         }
-        if (!tag.isAvailable() || !isUsable() || TransactionSync.of(session).hasPending()) {
+        if (!tag.isAvailable()
+                || !isUsable()
+                || TransactionSync.of(session).locks().hasPending()) {
             return;
         }
         Bytes bytes = context().values().write(getName(), tag.get(), value);
@@ -83,7 +85,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                             name,
                             new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, Expiry.BY_RULE)));
             var unused = context().settings().sqlChanges().isEnabled()
-                    ? TransactionSync.of(session).sendAfterCommit(bytes, send)
+                    ? TransactionSync.of(session).reads().sendAfterCommit(bytes, send)
                     : send.getAsBoolean();
         }
     }

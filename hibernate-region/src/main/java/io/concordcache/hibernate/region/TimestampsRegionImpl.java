@@ -42,7 +42,7 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
                 || context().mapping().limitations().isBypassedSpace(key)
                 || !isUsable()
                 || !context().freshness().allowsSpace(String.valueOf(key))
-                || transaction.isSpacePending(this, space)) {
+                || transaction.locks().isSpacePending(this, space)) {
             return Long.MAX_VALUE;
         }
         boolean isLocal = prepareRead(space);
@@ -111,14 +111,14 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
     @Override
     public void putIntoCache(Object key, Object value, SharedSessionContractImplementor session) {
         if (!isExcluded(key)) {
-            TransactionSync.of(session).markSpaceChanged(this, KeyCodec.ofQuerySpace(key));
+            TransactionSync.of(session).locks().markSpaceChanged(this, KeyCodec.ofQuerySpace(key));
         }
     }
 
     /** Locks a space that the session's next statement changes. */
     public void lock(SharedSessionContractImplementor session, String space) {
         if (!isExcluded(space)) {
-            TransactionSync.of(session).lockSpace(this, KeyCodec.ofQuerySpace(space));
+            TransactionSync.of(session).locks().lockSpace(this, KeyCodec.ofQuerySpace(space));
         }
     }
 

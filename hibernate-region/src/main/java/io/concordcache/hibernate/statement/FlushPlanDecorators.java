@@ -110,7 +110,7 @@ public final class FlushPlanDecorators {
     private void report(Object source, Mutation mutation) {
         SharedSessionContractImplementor session = (SharedSessionContractImplementor) source;
         var unused = listener.beforeMutation(session, mutation); // the statement runs later
-        TransactionSync.of(session).releaseAfterFlush();
+        TransactionSync.of(session).locks().releaseAfterFlush();
     }
 
     private static void decorate(Object owner, String name, String requiredMethod, ServiceDecorators.Advice advice) {

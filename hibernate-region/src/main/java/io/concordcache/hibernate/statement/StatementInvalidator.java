@@ -36,7 +36,7 @@ public final class StatementInvalidator implements StatementListener {
 
     @Override
     public Runnable beforeMutation(SharedSessionContractImplementor session, Mutation mutation) {
-        return TransactionSync.of(session).lockForStatement(() -> {
+        return TransactionSync.of(session).locks().lockForStatement(() -> {
             MutationType type = mutation.type();
             Object instance = mutation.instance();
             if (mutation.target() instanceof EntityPersister persister) {
@@ -66,7 +66,7 @@ public final class StatementInvalidator implements StatementListener {
 
     @Override
     public Runnable beforeBulkStatement(SharedSessionContractImplementor session, JdbcOperationQuery statement) {
-        return TransactionSync.of(session).lockForStatement(() -> {
+        return TransactionSync.of(session).locks().lockForStatement(() -> {
             Set<String> spaces = BulkStatements.writtenSpaces(statement);
             if (spaces.isEmpty()) {
                 anyChange().forEach(change -> lockReaders(session, change, null, null));
@@ -86,11 +86,11 @@ public final class StatementInvalidator implements StatementListener {
     public Runnable beforeQuery(SharedSessionContractImplementor session, JdbcOperationQuery query) {
         TransactionSync transaction = TransactionSync.of(session);
         String sql = BulkStatements.isNativeQuery(query) ? query.getSqlString() : null;
-        String afterwards = sql == null ? transaction.nativeSql() : sql; // a cursor delivers its rows later
-        transaction.setNativeSql(sql);
+        String afterwards = sql == null ? transaction.origin().nativeSql() : sql; // a cursor delivers its rows later
+        transaction.origin().setNativeSql(sql);
         Runnable endQuery = transaction.reads().beginQuery(query);
         return () -> {
-            transaction.setNativeSql(afterwards);
+            transaction.origin().setNativeSql(afterwards);
             endQuery.run();
         };
     }
@@ -138,7 +138,7 @@ public final class StatementInvalidator implements StatementListener {
         DependencyGraph graph = context.mapping().graph();
         lockSpaces(session, graph.querySpacesOf(change.table()));
         for (Dependency dependency : graph.dependenciesOn(change.table())) {
-            TransactionSync.of(session).recordWrite();
+            TransactionSync.of(session).locks().recordWrite();
             if ((dependency.isAffectedBy(change) || mayReuseKey(dependency, change))
                     && CacheMapping.access(session.getFactory(), dependency.role()) instanceof DomainAccess access) {
                 List<Object> keys = unreportedKeys(session, dependency, change, writer, write);

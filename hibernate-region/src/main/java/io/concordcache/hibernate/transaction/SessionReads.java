@@ -3,15 +3,17 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.hibernate.store.LoadQueue;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.raft.core.Bytes;
+import jakarta.transaction.Status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.jspecify.annotations.Nullable;
 
-/** What one session is reading. It holds hints that save round trips, and never a cached value. Confined to the session's thread. */
+/** What one session is reading. It holds hints that save round trips, and the loads that wait to be sent. Confined to the session's thread. */
 public final class SessionReads {
     /** A transaction submits this many loads itself, which is cheaper than waking the background thread. */
     private static final int MAX_DIRECT_LOADS = 8;
@@ -40,6 +42,7 @@ public final class SessionReads {
     /** A load of several entities in progress, with the ids that have not been prefetched. */
     public record MultiLoad(EntityPersister entity, List<?> ids) {}
 
+    private final SharedSessionContractImplementor session;
     private final LoadQueue queue;
     private final BooleanSupplier isInTransaction;
     private final Map<RegionHandle, RegionReads> regions = new HashMap<>();
@@ -49,11 +52,13 @@ public final class SessionReads {
 
     private @Nullable Query query;
     private @Nullable MultiLoad multiLoad;
+    private @Nullable DeferredLoads deferredLoads;
     private long loads;
     private boolean hasQueuedLoads;
 
     /** @param isInTransaction whether a transaction is running whose end will call {@link #reset} */
-    SessionReads(LoadQueue queue, BooleanSupplier isInTransaction) {
+    SessionReads(SharedSessionContractImplementor session, LoadQueue queue, BooleanSupplier isInTransaction) {
+        this.session = session;
         this.isInTransaction = isInTransaction;
         this.queue = queue;
     }
@@ -66,6 +71,7 @@ public final class SessionReads {
     void reset() {
         sendLoads();
         regions.clear();
+        deferredLoads = null;
         collectionCosts = null;
         loads = 0;
     }
@@ -129,5 +135,41 @@ public final class SessionReads {
         } else {
             queue.flushInBackground();
         }
+    }
+
+    /** Sends a loaded value when the transaction has committed, or without one at once. Returns false if it was dropped. */
+    public boolean sendAfterCommit(Bytes value, BooleanSupplier send) {
+        if (!session.isTransactionInProgress()) {
+            return !DeferredLoads.mayBeInUnjoinedTransaction(session) && send.getAsBoolean();
+        }
+        DeferredLoads loads = deferredLoads;
+        if (loads == null || loads.hasEnded()) {
+            loads = new DeferredLoads(session);
+            deferredLoads = loads;
+            if (!isInTransaction.getAsBoolean()) {
+                session.getTransactionCoordinator().getLocalSynchronizations().registerSynchronization(loads);
+            }
+        }
+        return loads.add(value, () -> {
+            var unused = send.getAsBoolean();
+        });
+    }
+
+    void beforeCompletion() {
+        if (deferredLoads != null && isInTransaction.getAsBoolean()) {
+            deferredLoads.beforeCompletion();
+        }
+    }
+
+    void afterCompletion(boolean successful) {
+        if (deferredLoads != null && isInTransaction.getAsBoolean()) {
+            deferredLoads.afterCompletion(successful ? Status.STATUS_COMMITTED : Status.STATUS_ROLLEDBACK);
+        }
+    }
+
+    /** See {@link RegionReads#takeArrival}. */
+    public boolean takeArrival(RegionHandle region, Bytes key) {
+        RegionReads known = regions.get(region);
+        return known != null && known.takeArrival(key);
     }
 }

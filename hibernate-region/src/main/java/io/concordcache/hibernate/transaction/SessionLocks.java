@@ -1,0 +1,412 @@
+package io.concordcache.hibernate.transaction;
+
+import io.concordcache.hibernate.store.RegionHandle;
+import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.core.Slot;
+import jakarta.transaction.Status;
+import jakarta.transaction.Synchronization;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.hibernate.SessionEventListener;
+import org.hibernate.cache.CacheException;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.EventSource;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks what one session changes, and decides when its soft lock is acquired and released. Confined to the session's thread. */
+public final class SessionLocks {
+    /** When locks are acquired and released. */
+    private enum Mode {
+        /** No transaction is known. Each lock is acquired at once, and released after its change. */
+        PER_CHANGE,
+        /**
+         * The session is stateless or shares another's transaction, so Hibernate does not announce the commit. Each lock is acquired at once,
+         * and a registered synchronization releases them.
+         */
+        SYNCHRONIZED,
+        /** The session owns its transaction. Locks matter only from the commit on, so one command acquires them all then. */
+        DEFERRED,
+        /** That command has been sent. A later change is locked at once. */
+        COMMITTING
+    }
+
+    /** Why the session locks. */
+    private enum Purpose {
+        /** A refresh or a pessimistic lock, which commits even if the store is unavailable. */
+        READ,
+        /** A statement has changed cached data. */
+        WRITE
+    }
+
+    private final SharedSessionContractImplementor session;
+    private final StoreConnection store;
+    private final TransactionLock lock;
+    private final Map<LockTarget, Optional<Bytes>> items = new LinkedHashMap<>();
+    /** The state of entities that the transaction inserted, then refreshed, and has not changed since. */
+    private final Map<LockTarget, Bytes> refreshed = new HashMap<>();
+
+    private final Set<RegionHandle> wholeRegions = new LinkedHashSet<>();
+    private final Set<LockTarget> spaces = new LinkedHashSet<>();
+    /** The spaces for which Hibernate has made the first of its two calls. */
+    private final Set<LockTarget> reportedSpaces = new HashSet<>();
+    /** Without a transaction: the locked keys whose change Hibernate has not yet reported as finished. */
+    private final Set<LockTarget> unfinished = new HashSet<>();
+
+    private final Supplier<SharedTransaction<SessionLocks>> transaction;
+    private Mode mode = Mode.PER_CHANGE;
+    private Purpose purpose = Purpose.READ;
+
+    /** Set while {@link #lockForStatement} collects locks. */
+    private @Nullable LockRequest collected;
+
+    private @Nullable SessionEventListener flushListener;
+
+    SessionLocks(
+            SharedSessionContractImplementor session,
+            StoreConnection store,
+            Supplier<SharedTransaction<SessionLocks>> transaction) {
+        this.session = session;
+        this.store = store;
+        this.transaction = transaction;
+        this.lock = new TransactionLock(session, store, this::allLocks, wholeRegions);
+    }
+
+    /** Returns whether the session owns a transaction, so that Hibernate reports its completion. */
+    boolean ownsTransaction() {
+        return mode == Mode.DEFERRED || mode == Mode.COMMITTING;
+    }
+
+    void onJoin() {
+        if (lock.needsRelease()) {
+            complete(true); // earlier work whose completion was never reported
+        }
+        if (isStateful()) {
+            mode = Mode.DEFERRED;
+        }
+    }
+
+    void beforeCompletion() {
+        if (mode == Mode.DEFERRED) {
+            mode = Mode.COMMITTING;
+        }
+        if (purpose == Purpose.WRITE && hasChanged()) {
+            lock.acquireOrProceed(allLocks());
+        } else if (hasChanged() && !lock.tryAcquire()) {
+            complete(false);
+        }
+    }
+
+    private LockRequest allLocks() {
+        List<LockTarget> places = new ArrayList<>(items.keySet());
+        places.addAll(spaces);
+        return new LockRequest(places, wholeRegions);
+    }
+
+    /** Records a write of cached data, also one that needs no lock: the session must not cache its uncommitted inserts. */
+    public void recordWrite() {
+        purpose = Purpose.WRITE;
+        transaction.get().addWriter(this);
+    }
+
+    /**
+     * Takes the locks that {@code locking} requests for one statement, with one command at most.
+     *
+     * @return what to run after the statement: without a transaction, it releases the locks unless Hibernate holds others
+     */
+    public Runnable lockForStatement(Runnable locking) {
+        if (mode == Mode.DEFERRED) {
+            locking.run();
+            return () -> {};
+        }
+        if (isLeftOver()) {
+            complete(true);
+        }
+        boolean wasIdle = !hasChanged();
+        LockRequest locks = new LockRequest(new ArrayList<>(), new LinkedHashSet<>());
+        collected = locks;
+        try {
+            locking.run();
+            if (!locks.keys().isEmpty() || !locks.wholeRegions().isEmpty()) {
+                lock.acquireOrProceed(locks);
+            }
+            if (purpose == Purpose.WRITE) {
+                registerForCompletion();
+            }
+        } catch (RuntimeException e) {
+            revert(() -> {
+                locks.keys().forEach(items::remove);
+                locks.keys().forEach(spaces::remove);
+                wholeRegions.removeAll(locks.wholeRegions());
+            });
+            throw e;
+        } finally {
+            collected = null;
+        }
+        return wasIdle && mode == Mode.PER_CHANGE ? () -> complete(true) : () -> {};
+    }
+
+    /** Without a transaction, releases the locks of statements when the flush ends, unless Hibernate holds others. */
+    public void releaseAfterFlush() {
+        if (ownsTransaction() || flushListener != null) {
+            return;
+        }
+        flushListener = new SessionEventListener() {
+            @Override
+            public void flushEnd(int entities, int collections) {
+                if (mode == Mode.PER_CHANGE && unfinished.isEmpty() && reportedSpaces.isEmpty()) {
+                    complete(true);
+                }
+            }
+        };
+        session.getEventListenerManager().addListener(flushListener);
+    }
+
+    /** Returns whether a stateless session without a transaction still has the lock of an earlier write, which may expire during the next. */
+    private boolean isLeftOver() {
+        return !isStateful() && mode != Mode.SYNCHRONIZED && lock.isHalfExpired();
+    }
+
+    void onLeave() {
+        if (ownsTransaction()) {
+            mode = Mode.PER_CHANGE;
+        }
+    }
+
+    private boolean hasChanged() {
+        return !items.isEmpty() || !wholeRegions.isEmpty() || !spaces.isEmpty();
+    }
+
+    /** Avoids Hibernate's own {@code isEventSource} check, which joins the transaction; a join may be in progress. */
+    private boolean isStateful() {
+        return session instanceof EventSource;
+    }
+
+    private boolean isClosed() {
+        return !session.isOpenOrWaitingForAutoClose();
+    }
+
+    /** Returns whether the transaction has uncommitted changes, which its reads may include. */
+    public boolean hasPending() {
+        return transaction.get().hasWriters();
+    }
+
+    public boolean isPending(RegionHandle region, Bytes key) {
+        SharedTransaction<SessionLocks> shared = transaction.get();
+        if (!shared.hasWriters()) {
+            return false;
+        }
+        LockTarget place = new LockTarget(region, key);
+        return shared.findWriter(each -> each.wholeRegions.contains(region) || each.items.containsKey(place)) != null;
+    }
+
+    public boolean isSpacePending(RegionHandle timestamps, Bytes space) {
+        LockTarget place = new LockTarget(timestamps, space);
+        return hasPending() && transaction.get().findWriter(each -> each.spaces.contains(place)) != null;
+    }
+
+    public void lock(RegionHandle region, Bytes key) {
+        if (!mayWrite()) {
+            // A refresh outside a transaction, whose completion is never reported.
+            try {
+                region.invalidate(key);
+            } catch (CacheException e) {
+                store.clearLater(Set.of(region));
+            }
+            return;
+        }
+        LockTarget place = new LockTarget(region, key);
+        refreshed.remove(place);
+        transaction.get().addWriter(this);
+        if (items.putIfAbsent(place, Optional.empty()) == null && mode != Mode.DEFERRED) {
+            lockNow(place);
+        }
+    }
+
+    /** Returns false for a stateful session without a transaction, which locks only to refresh. */
+    public boolean mayWrite() {
+        return session.isTransactionInProgress()
+                || !session.isEventSource()
+                || session.getFactory().getSessionFactoryOptions().isAllowOutOfTransactionUpdateOperations();
+    }
+
+    public void lockAll(RegionHandle region) {
+        transaction.get().addWriter(this);
+        if (!wholeRegions.add(region) || mode == Mode.DEFERRED) {
+            return;
+        }
+        if (collected != null) {
+            collected.wholeRegions().add(region);
+        } else {
+            try {
+                lock.acquireOrProceed(new LockRequest(List.of(), Set.of(region)));
+            } catch (CacheException e) {
+                revert(() -> wholeRegions.remove(region));
+                throw e;
+            }
+            registerForCompletion();
+        }
+    }
+
+    /**
+     * Marks a query space as changed. Called once before and once after the change. Without a transaction, a space that
+     * is reported only once stays locked until the lock expires.
+     */
+    public void markSpaceChanged(RegionHandle timestamps, Bytes space) {
+        LockTarget place = new LockTarget(timestamps, space);
+        if (reportedSpaces.contains(place)) {
+            finishChange(place);
+            return;
+        }
+        lockSpace(timestamps, space);
+        reportedSpaces.add(place);
+        if (mode == Mode.PER_CHANGE) {
+            unfinished.add(place);
+        }
+    }
+
+    public void lockSpace(RegionHandle timestamps, Bytes space) {
+        LockTarget place = new LockTarget(timestamps, space);
+        recordWrite();
+        if (spaces.add(place) && mode != Mode.DEFERRED) {
+            lockNow(place);
+        }
+    }
+
+    private void lockNow(LockTarget place) {
+        if (collected != null) {
+            collected.keys().add(place);
+            return;
+        }
+        try {
+            lock.acquireOrProceed(new LockRequest(List.of(place), Set.of()));
+        } catch (CacheException e) {
+            revert(() -> {
+                items.remove(place);
+                spaces.remove(place);
+            });
+            throw e;
+        }
+        registerForCompletion();
+        if (mode == Mode.PER_CHANGE) {
+            unfinished.add(place);
+        }
+    }
+
+    /** Reverts a rejected change, so that the session requests the lock again if it retries. */
+    private void revert(Runnable removal) {
+        removal.run();
+        if (!hasChanged() && mode != Mode.SYNCHRONIZED) {
+            transaction.get().removeWriter(this);
+        }
+    }
+
+    /**
+     * Records the value to cache when the key is unlocked, or null for none, and returns whether it may be cached.
+     * Hibernate also reports a child session's writes to its parent.
+     */
+    public boolean fill(RegionHandle region, Bytes key, @Nullable Bytes value) {
+        LockTarget place = new LockTarget(region, key);
+        if (!items.containsKey(place)) {
+            SessionLocks holder = transaction.get().findWriter(each -> each.items.containsKey(place));
+            return holder != null && holder.fill(region, key, value);
+        }
+        Bytes last = refreshed.getOrDefault(place, value);
+        boolean locked = items.computeIfPresent(place, (same, before) -> Optional.ofNullable(last)) != null;
+        finishChange(place);
+        return locked && last != null;
+    }
+
+    /**
+     * Records the refreshed state of an entity that this transaction inserted. It is cached unless the entity changes
+     * again.
+     */
+    public void recordRefresh(RegionHandle region, Bytes key, Bytes value) {
+        LockTarget place = new LockTarget(region, key);
+        if (items.containsKey(place)) {
+            refreshed.put(place, value);
+        }
+    }
+
+    /** Marks the change of a key as finished, and discards any value that the transaction wrote to it earlier. */
+    public void release(RegionHandle region, Bytes key) {
+        LockTarget place = new LockTarget(region, key);
+        items.computeIfPresent(place, (same, before) -> Optional.ofNullable(refreshed.get(place)));
+        finishChange(place);
+    }
+
+    private void finishChange(LockTarget place) {
+        if (unfinished.remove(place) && unfinished.isEmpty()) {
+            complete(true);
+        }
+    }
+
+    /** Arranges to release the locks when a transaction that this session does not own completes. */
+    private void registerForCompletion() {
+        if (mode != Mode.PER_CHANGE || !session.isTransactionInProgress()) {
+            return;
+        }
+        session.getTransactionCoordinator().getLocalSynchronizations().registerSynchronization(new Synchronization() {
+            @Override
+            public void beforeCompletion() {
+                // the locks are already held
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                if (mode == Mode.SYNCHRONIZED) {
+                    mode = Mode.PER_CHANGE;
+                }
+                if (isStateful() && !isClosed()) {
+                    return; // Hibernate notifies this session itself, after reporting its writes
+                }
+                complete(status == Status.STATUS_COMMITTED);
+            }
+        });
+        mode = Mode.SYNCHRONIZED;
+    }
+
+    /** Releases the locks, and caches the written state if the changes were committed. */
+    void complete(boolean successful) {
+        LockId held = lock.heldId();
+        if (held != null) {
+            List<StoreConnection.WrittenValue> written = new ArrayList<>();
+            if (successful) {
+                items.forEach((place, value) -> {
+                    if (value.isPresent() && place.region().isOpen() && !wholeRegions.contains(place.region())) {
+                        Slot slot = place.region().slot(place.key());
+                        written.add(
+                                new StoreConnection.WrittenValue(place.region(), new Command.Fill(slot, value.get())));
+                    }
+                });
+            }
+            store.unlock(
+                    held,
+                    written,
+                    spaces.stream()
+                            .filter(place -> place.region().isOpen())
+                            .map(place -> place.region().slot(place.key()))
+                            .toList(),
+                    allLocks().regions());
+        }
+        lock.reset();
+        items.clear();
+        refreshed.clear();
+        wholeRegions.clear();
+        spaces.clear();
+        reportedSpaces.clear();
+        purpose = Purpose.READ;
+        unfinished.clear();
+        transaction.get().removeWriter(this);
+    }
+}
