@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.compat.DeleteListenerAdapter;
 import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.event.InsertRefreshListener;
@@ -54,7 +55,8 @@ public final class ConcordIntegrator implements Integrator {
         boolean hasNaturalIds =
                 metadata.getEntityBindings().stream().anyMatch(entity -> entity.getNaturalIdCacheRegionName() != null);
         if (hasNaturalIds) {
-            NaturalIdDeleteListener.register(events.getEventListenerGroup(EventType.POST_DELETE));
+            DeleteListenerAdapter.register(
+                    events.getEventListenerGroup(EventType.POST_DELETE), new NaturalIdDeleteListener());
         }
     }
 

@@ -2,13 +2,15 @@ package io.concordcache.hibernate;
 
 import io.concordcache.hibernate.access.DomainDataRegionImpl;
 import io.concordcache.hibernate.codec.ValueCodec;
+import io.concordcache.hibernate.compat.CouplingCheck;
+import io.concordcache.hibernate.compat.QueryCacheInternals;
+import io.concordcache.hibernate.compat.ServiceDecorators;
+import io.concordcache.hibernate.compat.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.read.ShallowResultCheck;
 import io.concordcache.hibernate.region.QueryResultsRegionImpl;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
-import io.concordcache.hibernate.statement.ServiceDecorators;
-import io.concordcache.hibernate.statement.StatementListener;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
@@ -78,6 +80,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
     /** Called by Hibernate before {@link #start}. Makes the registry's services report their writes to the cache. */
     @Override
     public void injectServices(ServiceRegistryImplementor registry) {
+        CouplingCheck.verify();
         ServiceDecorators.install(
                 registry,
                 this::invalidatorOf,
@@ -116,10 +119,14 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
      * Opens the store in the background while Hibernate continues to start. The session factory is ready once the store
      * is.
      *
-     * @throws CacheException if a setting is invalid
+     * @throws CacheException if a setting is invalid, or this version of Hibernate lacks something that the cache needs
      */
     @Override
     public void start(SessionFactoryOptions options, Map<String, Object> configValues) {
+        CouplingCheck.verify();
+        if (options.isQueryCacheEnabled()) {
+            CouplingCheck.verifyQueryCache();
+        }
         Map<String, Object> properties = propertyMapper.apply(configValues);
         if (Boolean.parseBoolean(String.valueOf(properties.get(REFERENCE_ENTRIES)))) {
             throw new CacheException(
@@ -219,7 +226,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
         return cache.register(new QueryResultsRegionImpl(
                 cache,
                 regionName,
-                (session, result) -> check.isWorthServing(session, () -> ResultColumns.rows(result))));
+                (session, result) -> check.isWorthServing(session, () -> QueryCacheInternals.rows(result))));
     }
 
     @Override

@@ -1,18 +1,17 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.compat.BootInternals;
 import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.hibernate.boot.internal.SessionFactoryOptionsBuilder;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 import org.hibernate.boot.spi.SessionFactoryOptions;
 import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.engine.config.spi.ConfigurationService;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
-import org.hibernate.service.internal.SessionFactoryServiceRegistryFactoryImpl;
 import org.hibernate.service.spi.ServiceRegistryImplementor;
 import org.hibernate.service.spi.SessionFactoryServiceRegistry;
 import org.hibernate.service.spi.SessionFactoryServiceRegistryFactory;
@@ -53,9 +52,9 @@ final class QuarkusBootstrap implements SessionFactoryServiceRegistryFactory {
                     .notActive("is reactive, and the cache would block its event loops", "Use Hibernate ORM");
         }
         // Quarkus enables them by default, but instances cannot be shared between nodes.
-        ((SessionFactoryOptionsBuilder) options).allowDirectReferenceCacheEntries(false);
+        BootInternals.disableReferenceEntries(options);
         regions.injectServices(registry);
-        return new SessionFactoryServiceRegistryFactoryImpl(registry).buildServiceRegistry(factory, options);
+        return BootInternals.standardRegistryFactory(registry).buildServiceRegistry(factory, options);
     }
 
     private static Map<String, Object> runTimeProperties(Map<String, Object> given) {

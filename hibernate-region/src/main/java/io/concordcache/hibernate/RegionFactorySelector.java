@@ -1,12 +1,12 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.compat.BootInternals;
 import io.concordcache.hibernate.config.ApplicationProperties;
 import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.stream.Stream;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class RegionFactorySelector implements ServiceContributor {
     private static final String FACTORY = "hibernate.cache.region.factory_class";
     private static final String SECOND_LEVEL_CACHE = "hibernate.cache.use_second_level_cache";
-    private static final String NO_CACHE = "org.hibernate.cache.internal.NoCachingRegionFactory";
+    private static final String NO_CACHE = BootInternals.NO_CACHE;
     private static final String JCACHE_PROVIDER = "hibernate.javax.cache.provider";
     private static final String JCACHE_MANAGER = "hibernate.javax.cache.cache_manager";
 
@@ -162,17 +162,10 @@ public final class RegionFactorySelector implements ServiceContributor {
                 || System.getProperty(CACHING_PROVIDER) != null;
     }
 
-    /** Returns the class names of the other providers, without instantiating them. */
+    /** Returns the class names of the other providers. */
     private static List<String> otherJCacheProviders(ServiceRegistry services) {
-        return services.requireService(ClassLoaderService.class).workWithClassLoader(loader -> {
-            try {
-                return ServiceLoader.load(Class.forName(CACHING_PROVIDER, false, loader), loader).stream()
-                        .map(provider -> provider.type().getName())
-                        .filter(name -> !name.startsWith("io.concordcache."))
-                        .toList();
-            } catch (ClassNotFoundException e) {
-                return List.of();
-            }
-        });
+        return BootInternals.providersOf(CACHING_PROVIDER, services).stream()
+                .filter(name -> !name.startsWith("io.concordcache."))
+                .toList();
     }
 }

@@ -1,9 +1,8 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.compat.QueryCacheInternals;
 import io.concordcache.raft.marshal.MarshalException;
 import java.io.Serializable;
-import java.lang.reflect.Field;
-import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -13,7 +12,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.metamodel.mapping.SelectableConsumer;
-import org.hibernate.sql.results.jdbc.internal.CachedJdbcValuesMetadata;
 import org.hibernate.type.BasicType;
 import org.hibernate.type.descriptor.java.JavaType;
 import org.hibernate.type.descriptor.java.TemporalJavaType;
@@ -22,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stored form of a native query's column metadata, which Hibernate caches ahead of the rows. It holds type names,
- * because Hibernate compares its types by identity and deserialization would create new instances. The metadata has no
- * accessors, so its fields are read by reflection.
+ * because Hibernate compares its types by identity and deserialization would create new instances.
  *
  * <p>Do not move or rename: the class name is part of the stored bytes.
  *
@@ -48,8 +45,10 @@ record ResultColumns(
      * @throws MarshalException if a column type cannot be resolved by name, such as one with a converter
      */
     static Object packed(Object value, SessionFactoryImplementor factory) {
-        List<Object> rows = rows(value);
-        if (rows != null && !rows.isEmpty() && rows.get(0) instanceof CachedJdbcValuesMetadata metadata) {
+        List<Object> rows = QueryCacheInternals.rows(value);
+        QueryCacheInternals.Columns metadata =
+                rows == null || rows.isEmpty() ? null : QueryCacheInternals.Columns.of(rows.get(0));
+        if (rows != null && metadata != null) {
             rows.set(0, of(metadata, factory));
         }
         return value;
@@ -57,52 +56,22 @@ record ResultColumns(
 
     /** Restores the column metadata of a query result, in place. Other values are returned unchanged. */
     static @Nullable Object unpacked(@Nullable Object value, SessionFactoryImplementor factory) {
-        List<Object> rows = value == null ? null : rows(value);
+        List<Object> rows = value == null ? null : QueryCacheInternals.rows(value);
         if (rows != null && !rows.isEmpty() && rows.get(0) instanceof ResultColumns columns) {
             rows.set(0, columns.metadata(factory));
         }
         return value;
     }
 
-    /** Returns the rows of a query cache item, or null for other values. */
-    @SuppressWarnings("unchecked") // the list is a copy that Hibernate created for the cache
-    static @Nullable List<Object> rows(Object item) {
-        if (!item.getClass().getName().startsWith("org.hibernate.cache.internal.QueryResultsCacheImpl$")) {
-            return null;
-        }
-        for (Field field : item.getClass().getDeclaredFields()) {
-            if (field.getType() == List.class) {
-                return (List<Object>) valueOf(field, item);
-            }
-        }
-        return null;
-    }
-
-    private static @Nullable Object valueOf(Field field, Object owner) {
-        try {
-            field.setAccessible(true);
-            return field.get(owner);
-        } catch (IllegalAccessException | RuntimeException e) {
-            throw new MarshalException("cannot read " + field + " in this version of Hibernate", e);
-        }
-    }
-
-    private static ResultColumns of(CachedJdbcValuesMetadata metadata, SessionFactoryImplementor factory) {
-        List<@Nullable String> names = new ArrayList<>();
+    private static ResultColumns of(QueryCacheInternals.Columns metadata, SessionFactoryImplementor factory) {
+        List<@Nullable String> names = new ArrayList<>(Arrays.asList(metadata.names()));
         List<@Nullable String> javaTypes = new ArrayList<>();
         List<Integer> jdbcTypes = new ArrayList<>();
-        List<Integer> indexes = null;
-        BasicType<?>[] types = {};
-        for (Field field : CachedJdbcValuesMetadata.class.getDeclaredFields()) {
-            Object value = valueOf(field, metadata);
-            if (value instanceof String[] all) {
-                names.addAll(Arrays.asList(all));
-            } else if (value instanceof int[] all) {
-                indexes = new ArrayList<>(IntStream.of(all).boxed().toList());
-            } else if (value instanceof BasicType<?>[] all) {
-                types = all;
-            }
-        }
+        int[] positions = metadata.indexes();
+        List<Integer> indexes = positions == null
+                ? null
+                : new ArrayList<>(IntStream.of(positions).boxed().toList());
+        BasicType<?>[] types = metadata.types();
         for (BasicType<?> type : types) {
             javaTypes.add(type == null ? null : name(type, factory));
             jdbcTypes.add(type == null ? 0 : type.getJdbcType().getDefaultSqlTypeCode());
@@ -195,33 +164,26 @@ record ResultColumns(
     /** Looks up a type that Hibernate has already registered, so that stored bytes never cause a class to be loaded. */
     @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
     private static JavaType<?> javaType(String name, TypeConfiguration configuration) {
-        AtomicReference<@Nullable Type> named = new AtomicReference<>();
+        AtomicReference<@Nullable Class<?>> named = new AtomicReference<>();
         configuration.getJavaTypeRegistry().forEachDescriptor(known -> {
             if (known.getJavaType() instanceof Class<?> type && type.getName().equals(name)) {
                 named.set(type);
             }
         });
-        Type type = named.get();
+        Class<?> type = named.get();
         if (type == null) {
             throw new MarshalException("a column of a native query has an unknown type: " + name);
         }
         return configuration.getJavaTypeRegistry().getDescriptor(type);
     }
 
-    private CachedJdbcValuesMetadata metadata(SessionFactoryImplementor factory) {
-        String[] columns = names.toArray(new String[0]);
-        BasicType<?>[] types = types(factory);
-        Object[] arguments = indexes == null
-                ? new Object[] {columns, types}
-                : new Object[] {
-                    columns, types, indexes.stream().mapToInt(Integer::intValue).toArray()
-                };
-        try {
-            return (CachedJdbcValuesMetadata)
-                    CachedJdbcValuesMetadata.class.getConstructors()[0].newInstance(arguments);
-        } catch (ReflectiveOperationException e) {
-            throw new MarshalException(
-                    "cannot create the column metadata of a native query in this version of Hibernate", e);
-        }
+    private Object metadata(SessionFactoryImplementor factory) {
+        return new QueryCacheInternals.Columns(
+                        names.toArray(new String[0]),
+                        types(factory),
+                        indexes == null
+                                ? null
+                                : indexes.stream().mapToInt(Integer::intValue).toArray())
+                .toItem();
     }
 }

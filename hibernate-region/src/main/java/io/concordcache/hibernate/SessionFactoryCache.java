@@ -4,18 +4,18 @@ import io.concordcache.hibernate.change.ChangeMetrics;
 import io.concordcache.hibernate.change.ChangePoller;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.ValueCodec;
+import io.concordcache.hibernate.compat.FlushPlanDecorators;
+import io.concordcache.hibernate.compat.MultiLoadDecorator;
+import io.concordcache.hibernate.compat.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.mapping.CacheMapping;
-import io.concordcache.hibernate.read.MultiLoadDecorator;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
-import io.concordcache.hibernate.statement.FlushPlanDecorators;
 import io.concordcache.hibernate.statement.StatementInvalidator;
-import io.concordcache.hibernate.statement.StatementListener;
 import io.concordcache.hibernate.store.JdbcOutbox;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.SessionLocks;
@@ -115,7 +115,9 @@ final class SessionFactoryCache implements RegionContext {
     void completeStartup() {
         settings().checkTables(mapping().graph().tables());
         mapping().limitations().warnings().forEach(LOG::warn);
-        MultiLoadDecorator.install(sessionFactory());
+        MultiLoadDecorator.install(
+                sessionFactory(),
+                (session, entity, ids) -> TransactionSync.of(session).reads().beginMultiLoad(entity, ids));
         FlushPlanDecorators.install(sessionFactory(), invalidator);
         database().start();
         StoreConnection store = store();

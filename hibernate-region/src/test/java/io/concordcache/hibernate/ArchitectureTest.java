@@ -4,6 +4,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -37,11 +38,32 @@ class ArchitectureTest {
             .resideInAnyPackage("org.hibernate.cache.spi.support..", "org.hibernate.cache.internal..");
 
     @ArchTest
+    static final ArchRule ONLY_COMPAT_USES_INTERNALS = noClasses()
+            .that()
+            .resideOutsideOfPackage(ROOT + ".compat")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("org.hibernate..internal..", "java.lang.invoke..")
+            .orShould()
+            .dependOnClassesThat()
+            .areAnnotatedWith("org.hibernate.Internal")
+            .orShould()
+            .dependOnClassesThat()
+            .haveNameMatching("java.lang.(reflect.(?!Type$)|StackWalker|StackTraceElement).*|org.hibernate.Version")
+            .orShould()
+            .callMethodWhere(DescribedPredicate.describe(
+                    "is reflection",
+                    call -> call.getTargetOwner().isEquivalentTo(Class.class)
+                            && call.getName().matches("forName|get(Declared)?(Method|Field|Constructor)s?")));
+
+    @ArchTest
     static final ArchRule LAYERS = layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
             .ensureAllClassesAreContainedInArchitecture()
             .layer("root")
             .definedBy(ROOT)
+            .layer("compat")
+            .definedBy(ROOT + ".compat")
             .layer("config")
             .definedBy(ROOT + ".config")
             .layer("codec")
@@ -67,29 +89,32 @@ class ArchitectureTest {
             .layer("change")
             .definedBy(ROOT + ".change")
             .whereLayer("change")
-            .mayOnlyAccessLayers("mapping", "database", "config", "codec", "store", "region")
+            .mayOnlyAccessLayers("compat", "mapping", "database", "config", "codec", "store", "region")
             .whereLayer("mapping")
+            .mayOnlyAccessLayers("compat")
+            .whereLayer("compat")
             .mayNotAccessAnyLayer()
             .whereLayer("config")
-            .mayOnlyAccessLayers("mapping")
+            .mayOnlyAccessLayers("compat", "mapping")
             .whereLayer("database")
-            .mayOnlyAccessLayers("mapping", "config")
+            .mayOnlyAccessLayers("compat", "mapping", "config")
             .whereLayer("codec")
-            .mayOnlyAccessLayers("config")
+            .mayOnlyAccessLayers("compat", "config")
             .whereLayer("store")
-            .mayOnlyAccessLayers("config", "database")
+            .mayOnlyAccessLayers("compat", "config", "database")
             .whereLayer("transaction")
-            .mayOnlyAccessLayers("config", "store")
+            .mayOnlyAccessLayers("compat", "config", "store")
             .whereLayer("region")
-            .mayOnlyAccessLayers("mapping", "database", "config", "codec", "store", "transaction")
+            .mayOnlyAccessLayers("compat", "mapping", "database", "config", "codec", "store", "transaction")
             .whereLayer("access")
-            .mayOnlyAccessLayers("mapping", "database", "config", "codec", "store", "transaction", "region", "read")
+            .mayOnlyAccessLayers(
+                    "compat", "mapping", "database", "config", "codec", "store", "transaction", "region", "read")
             .whereLayer("read")
-            .mayOnlyAccessLayers("mapping", "codec", "store", "transaction", "region")
+            .mayOnlyAccessLayers("compat", "mapping", "codec", "store", "transaction", "region")
             .whereLayer("statement")
-            .mayOnlyAccessLayers("mapping", "database", "transaction", "region", "access")
+            .mayOnlyAccessLayers("compat", "mapping", "database", "transaction", "region", "access")
             .whereLayer("event")
-            .mayOnlyAccessLayers("access");
+            .mayOnlyAccessLayers("compat", "access");
 
     @ArchTest
     static final ArchRule NO_PACKAGE_CYCLES =

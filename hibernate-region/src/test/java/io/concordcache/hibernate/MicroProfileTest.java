@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.DelayedPutFixture.StockFactory;
-import io.concordcache.hibernate.statement.ServiceDecorators;
+import io.concordcache.hibernate.compat.ServiceDecorators;
 import io.concordcache.raft.config.MicroProfileApplication;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Expiry;

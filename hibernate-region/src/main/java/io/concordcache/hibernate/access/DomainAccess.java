@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.compat.Callers;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.read.CachedRole;
@@ -17,7 +18,6 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import org.hibernate.StatelessSession;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.DomainDataRegion;
 import org.hibernate.cache.spi.access.AccessType;
@@ -299,20 +299,12 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                 region.invalidate(bytes(key));
             }
         } catch (CacheException e) {
-            if (!isCalledByStatelessSession()) {
+            // A stateless refresh must succeed in an outage, but makes the same call as Cache.evict, which must fail.
+            if (role.kind() != Role.Kind.ENTITY || !Callers.isStatelessSession()) {
                 throw e;
             }
             context().store().clearLater(Set.of(region));
         }
-    }
-
-    /** Its refresh must succeed in an outage, but makes the same call as {@code Cache.evict}, which must fail. */
-    private static boolean isCalledByStatelessSession() {
-        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-                .walk(frames -> frames.map(StackWalker.StackFrame::getDeclaringClass)
-                        .dropWhile(DomainAccess.class::equals)
-                        .limit(1)
-                        .anyMatch(StatelessSession.class::isAssignableFrom));
     }
 
     @Override

@@ -1,16 +1,13 @@
 package io.concordcache.hibernate.codec;
 
+import io.concordcache.hibernate.compat.QueryCacheInternals;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.marshal.EncodingWriter;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import java.io.Serializable;
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -88,62 +85,18 @@ public final class KeyCodec {
         return Bytes.wrap(String.valueOf(space).getBytes(StandardCharsets.UTF_8));
     }
 
-    /**
-     * Returns the key of a query and its parameters. Reads the fields of {@link QueryKey} by reflection, because it has
-     * no accessors and its serialized form contains hash codes.
-     */
+    /** Returns the key of a query and its parameters. */
     public Bytes ofQuery(Object key, String namespace, SharedSessionContractImplementor session) {
         EncodingWriter out = new EncodingWriter(256);
         out.writeByte('Q');
         writeElement(out, namespace);
         writeElement(out, session.getTenantIdentifier());
         if (key instanceof QueryKey query) {
-            writeFields(out, query);
+            QueryCacheInternals.forEachPart(query, part -> writeElement(out, part));
         } else {
             writeElement(out, key);
         }
         return Bytes.wrap(out.toBytes());
-    }
-
-    private void writeFields(EncodingWriter out, Object owner) {
-        for (Field field : ownFields(owner.getClass())) {
-            try {
-                Object value = field.get(owner);
-                if (value instanceof QueryKey.ParameterBindingsMemento) {
-                    writeFields(out, value);
-                } else if (field.getName().equals("enabledFilterNames") && value instanceof String[] names) {
-                    String[] sorted = names.clone();
-                    Arrays.sort(sorted);
-                    writeElement(out, sorted);
-                } else if (!field.getName().equals("hashCode")) {
-                    writeElement(out, value);
-                }
-            } catch (IllegalAccessException e) {
-                throw new IllegalStateException("cannot read " + field + " although it was made accessible", e);
-            }
-        }
-    }
-
-    private static final ClassValue<Field[]> FIELDS = new ClassValue<>() {
-        @Override
-        protected Field[] computeValue(Class<?> type) {
-            return Arrays.stream(type.getDeclaredFields())
-                    .filter(field -> !Modifier.isStatic(field.getModifiers()))
-                    .sorted(Comparator.comparing(Field::getName))
-                    .peek(field -> field.setAccessible(true))
-                    .toArray(Field[]::new);
-        }
-    };
-
-    private static Field[] ownFields(Class<?> type) {
-        try {
-            return FIELDS.get(type);
-        } catch (RuntimeException e) {
-            throw new CacheException(
-                    "cannot read the fields of " + type.getName() + ", which the query cache needs for its keys;"
-                            + " open Hibernate's module, or disable hibernate.cache.use_query_cache",
-                    e);
-        }
     }
 
     private Bytes encode(char kind, String role, @Nullable String tenant, @Nullable Object parts) {

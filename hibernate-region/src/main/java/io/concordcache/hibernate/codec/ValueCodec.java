@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.codec;
 
+import io.concordcache.hibernate.compat.HibernateVersion;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.log.Log;
@@ -20,12 +21,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.zip.CRC32;
-import org.hibernate.Version;
 import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
 import org.hibernate.boot.registry.classloading.spi.ClassLoadingException;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
+import org.hibernate.cache.spi.entry.CacheEntry;
 import org.hibernate.cache.spi.entry.CollectionCacheEntry;
-import org.hibernate.cache.spi.entry.StandardCacheEntryImpl;
 import org.hibernate.cache.spi.entry.StructuredCacheEntry;
 import org.hibernate.cache.spi.entry.StructuredCollectionCacheEntry;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -84,8 +84,8 @@ public final class ValueCodec {
         this.results = results;
         this.filters = filters;
         this.factory = factory;
-        writer = FORMAT + "|" + majorMinor(Version.getVersionString()) + "|" + namespace
-                + (structured ? "|structured|" : "|");
+        // Cached state is not compatible across minor versions of Hibernate.
+        writer = FORMAT + "|" + HibernateVersion.majorMinor() + "|" + namespace + (structured ? "|structured|" : "|");
     }
 
     /** Returns the tag of values that were read from this database with this mapping. */
@@ -97,12 +97,6 @@ public final class ValueCodec {
         CRC32 crc = new CRC32();
         crc.update(text.getBytes(StandardCharsets.UTF_8));
         return crc.getValue();
-    }
-
-    /** Cached state is not compatible across minor versions of Hibernate. */
-    private static String majorMinor(String version) {
-        String[] parts = version.split("\\.", 3);
-        return parts.length < 2 ? version : parts[0] + "." + parts[1];
     }
 
     /** Returns the marshaller. It is created on first use, when all entities are known. */
@@ -196,7 +190,7 @@ public final class ValueCodec {
     }
 
     private void write(EncodingWriter out, Object value) {
-        if (value instanceof StandardCacheEntryImpl entity) {
+        if (value instanceof CacheEntry entity) {
             out.writeByte(ENTITY);
             TupleCodec.write(out, marshaller(), entity.getSubclass());
             TupleCodec.write(out, marshaller(), entity.getVersion());

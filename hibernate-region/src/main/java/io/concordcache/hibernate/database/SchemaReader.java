@@ -1,9 +1,9 @@
 package io.concordcache.hibernate.database;
 
+import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.mapping.ColumnType;
-import io.concordcache.hibernate.mapping.MutationType;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
 import java.sql.Connection;

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.event;
 
 import io.concordcache.hibernate.access.EntityAccess;
 import io.concordcache.hibernate.access.NaturalIdAccess;
+import io.concordcache.hibernate.compat.SessionInternals;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.event.spi.PostInsertEvent;
 import org.hibernate.event.spi.PostInsertEventListener;
@@ -15,7 +16,7 @@ import org.hibernate.persister.entity.EntityPersister;
 public final class WatchedInsertListener implements PostInsertEventListener {
     @Override
     public void onPostInsert(PostInsertEvent event) {
-        if (!(EventSessions.of(event) instanceof EventSource session) || !session.isTransactionInProgress()) {
+        if (!(SessionInternals.sessionOf(event) instanceof EventSource session) || !session.isTransactionInProgress()) {
             return;
         }
         EntityPersister persister = event.getPersister();

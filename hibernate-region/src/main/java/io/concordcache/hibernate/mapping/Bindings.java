@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -11,7 +10,6 @@ import org.hibernate.boot.query.NamedNativeQueryDefinition;
 import org.hibernate.mapping.Collection;
 import org.hibernate.mapping.Column;
 import org.hibernate.mapping.Component;
-import org.hibernate.mapping.ForeignKey;
 import org.hibernate.mapping.IndexedCollection;
 import org.hibernate.mapping.Join;
 import org.hibernate.mapping.OneToMany;
@@ -26,20 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads tables, columns and SQL fragments from Hibernate's boot model. Names are {@linkplain SqlNames normalized}. */
 final class Bindings {
-    private static final ReflectiveGetter IS_UPDATABLE = new ReflectiveGetter("isUpdatable", "isUpdateable");
-    private static final ReflectiveGetter FOREIGN_KEYS = new ReflectiveGetter("getForeignKeys");
 
     private Bindings() {}
-
-    static boolean isUpdatable(Property property) {
-        return (Boolean) IS_UPDATABLE.get(property);
-    }
-
-    static Stream<ForeignKey> foreignKeys(Table table) {
-        Object keys = FOREIGN_KEYS.get(table);
-        java.util.Collection<?> all = keys instanceof Map<?, ?> map ? map.values() : (java.util.Collection<?>) keys;
-        return all.stream().map(ForeignKey.class::cast);
-    }
 
     static Stream<RootClass> roots(Metadata metadata) {
         return metadata.getEntityBindings().stream()

@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.compat.ModelInternals;
+import io.concordcache.hibernate.compat.MutationType;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,18 +18,15 @@ import org.hibernate.boot.model.relational.QualifiedTableName;
 import org.hibernate.boot.model.relational.SqlStringGenerationContext;
 import org.hibernate.cache.spi.access.CachedDomainDataAccess;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
-import org.hibernate.generator.internal.TenantIdGeneration;
 import org.hibernate.mapping.Collection;
 import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Property;
 import org.hibernate.mapping.Table;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
-import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
 /** All that the cache needs to know of a session factory's mapping. Does not retain Hibernate's boot model. Immutable. */
 public final class CacheMapping {
-    private static final ReflectiveGetter GENERATORS = new ReflectiveGetter("getGenerators", "getEntityMetamodel");
 
     /** The name of the filter by which Hibernate implements {@code @TenantId}. */
     public static final String TENANT_FILTER = "_tenantId";
@@ -119,14 +118,9 @@ public final class CacheMapping {
                 && !factory.getDefinedFilterNames().contains(TENANT_FILTER)) {
             return Bindings.roots(metadata).allMatch(isQualified) ? entity -> true : isQualified.negate();
         }
-        return entity -> generators(factory.getMappingMetamodel().getEntityDescriptor(entity.getEntityName()))
-                .anyMatch(TenantIdGeneration.class::isInstance);
-    }
-
-    /** In Hibernate 6.6 only the persister's metamodel has them. */
-    static Stream<Object> generators(EntityPersister entity) {
-        Object found = GENERATORS.get(entity);
-        return Stream.of(found instanceof Object[] generators ? generators : (Object[]) GENERATORS.get(found));
+        return entity -> ModelInternals.tenantAttribute(
+                        factory.getMappingMetamodel().getEntityDescriptor(entity.getEntityName()))
+                >= 0;
     }
 
     private static EntityColumns columns(Metadata metadata, PersistentClass entity) {
@@ -138,7 +132,7 @@ public final class CacheMapping {
                 Bindings.columns(Bindings.values(entity)),
                 Bindings.columns(properties.stream()
                         .filter(each -> each.getValueGeneratorCreator() != null || each == entity.getVersion())
-                        .filter(each -> Bindings.isUpdatable(each) || !each.isInsertable())
+                        .filter(each -> ModelInternals.isUpdatable(each) || !each.isInsertable())
                         .map(Property::getValue)),
                 entity.useDynamicUpdate(),
                 WrittenStateCheck.of(metadata, entity, MutationType.INSERT),

@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.compat.ModelInternals;
+import io.concordcache.hibernate.compat.MutationType;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -73,7 +75,7 @@ public final class DependencyGraph {
 
     private static List<Cascade> cascades(Metadata metadata) {
         return metadata.collectTableMappings().stream()
-                .flatMap(Bindings::foreignKeys)
+                .flatMap(ModelInternals::foreignKeys)
                 .filter(key -> key.getReferencedTable() != null
                         && key.getOnDeleteAction() != null
                         && key.getOnDeleteAction() != OnDeleteAction.NO_ACTION

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.compat.MutationType;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.compat.ModelInternals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,7 +16,6 @@ import org.hibernate.boot.Metadata;
 import org.hibernate.boot.model.naming.Identifier;
 import org.hibernate.boot.model.relational.QualifiedTableName;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
-import org.hibernate.generator.internal.TenantIdGeneration;
 import org.hibernate.mapping.Collection;
 import org.hibernate.mapping.Component;
 import org.hibernate.mapping.DenormalizedTable;
@@ -144,10 +144,7 @@ public final class WatchedTableAnalyzer {
 
     private @Nullable Value tenantOf(RootClass entity) {
         EntityPersister persister = factory.getMappingMetamodel().getEntityDescriptor(entity.getEntityName());
-        int index = CacheMapping.generators(persister)
-                .map(TenantIdGeneration.class::isInstance)
-                .toList()
-                .indexOf(true);
+        int index = ModelInternals.tenantAttribute(persister);
         return index < 0
                 ? null
                 : entity.getProperty(persister.getPropertyNames()[index]).getValue();

@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.compat.ModelInternals;
+import io.concordcache.hibernate.compat.MutationType;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -96,7 +98,7 @@ public interface WrittenStateCheck {
         boolean isGenerated = property.getValueGeneratorCreator() != null;
         return type == MutationType.INSERT
                 ? property.isInsertable() || isGenerated
-                : Bindings.isUpdatable(property)
+                : ModelInternals.isUpdatable(property)
                         || property.isNaturalIdentifier()
                         || (isGenerated && property.isInsertable());
     }

@@ -2,13 +2,13 @@ package io.concordcache.hibernate.read;
 
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.compat.Callers;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.transaction.RegionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.mapping.PluralAttributeMapping;
 import org.hibernate.persister.entity.EntityPersister;
@@ -16,13 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers Hibernate's request for one entity, collection or natural id. */
 public final class DomainReader {
-    /** Hibernate calls the cache from these methods only to check a natural id. A miss causes no additional SQL. */
-    private static final Set<String> NATURAL_ID_CHECKS = Set.of("cacheResolutionFromLoad", "multiLoad");
-
-    /** From this one, it checks whether an entity with an assigned id is new. */
-    private static final Set<String> TRANSIENCE_CHECKS = Set.of("isTransient");
-
-    private static final int CALLER_DEPTH = 8;
 
     private DomainReader() {}
 
@@ -55,22 +48,14 @@ public final class DomainReader {
     private static boolean isSkippedCheck(BaseRegion region, SharedSessionContractImplementor session, Bytes key) {
         return TransactionSync.of(session).reads().query() != null
                 ? region.writer().isPending(key) || !region.reader().isLocal(key)
-                : !region.reader().isLocal(key) && isCalledFrom(NATURAL_ID_CHECKS);
-    }
-
-    /** The cache SPI does not tell why Hibernate asks. This is slow, but far cheaper than the round trip that it may save. */
-    private static boolean isCalledFrom(Set<String> methods) {
-        return StackWalker.getInstance()
-                .walk(frames -> frames.dropWhile(frame -> !frame.getClassName().startsWith("org.hibernate."))
-                        .limit(CALLER_DEPTH)
-                        .anyMatch(frame -> methods.contains(frame.getMethodName())));
+                : !region.reader().isLocal(key) && Callers.isNaturalIdCheck();
     }
 
     private static @Nullable Object readRemote(
             CachedRole role, SharedSessionContractImplementor session, RegionKey key) {
         BaseRegion region = role.region();
         RegionReads reads = TransactionSync.of(session).reads().of(region);
-        if (reads.wasLastReadAMiss() && key.entity() != null && isCalledFrom(TRANSIENCE_CHECKS)) {
+        if (reads.wasLastReadAMiss() && key.entity() != null && Callers.isTransienceCheck()) {
             return null;
         }
         if (!isNaturalId(key) && reads.isWorthPrefetching(key.bytes())) {

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.read;
 
+import io.concordcache.hibernate.compat.ModelInternals;
 import io.concordcache.hibernate.mapping.Role;
 import java.util.Map;
 import java.util.Objects;
@@ -19,9 +20,6 @@ import org.hibernate.metamodel.mapping.EntityValuedModelPart;
 import org.hibernate.metamodel.mapping.ManagedMappingType;
 import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.metamodel.mapping.PluralAttributeMapping;
-import org.hibernate.metamodel.mapping.internal.BasicAttributeMapping;
-import org.hibernate.metamodel.mapping.internal.EntityCollectionPart;
-import org.hibernate.metamodel.mapping.internal.ToOneAttributeMapping;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
@@ -72,11 +70,12 @@ public final class References {
     }
 
     private static boolean isEager(@Nullable ModelPart part) {
-        if (part instanceof ToOneAttributeMapping || part instanceof PluralAttributeMapping) {
-            FetchOptions options = ((AttributeMapping) part).getMappedFetchOptions();
+        if (part instanceof AttributeMapping attribute
+                && (ModelInternals.isToOne(part) || part instanceof PluralAttributeMapping)) {
+            FetchOptions options = attribute.getMappedFetchOptions();
             return options.getTiming() == FetchTiming.IMMEDIATE && options.getStyle() != FetchStyle.SELECT;
         }
-        return part instanceof EntityCollectionPart;
+        return ModelInternals.isEntityInCollection(part);
     }
 
     /** Returns whether an entity has lazy collections that Hibernate loads together only if their owners came from one statement. */
@@ -134,7 +133,7 @@ public final class References {
     }
 
     private void scanPart(ModelPart part, @Nullable Object state, FetchTree fetches) {
-        if (part instanceof BasicAttributeMapping || LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(state)) {
+        if (ModelInternals.isBasic(part) || LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(state)) {
             return;
         }
         if (state instanceof Object[] parts && part instanceof EmbeddableValuedModelPart embedded) {
@@ -153,10 +152,9 @@ public final class References {
 
     private void report(ModelPart part, @Nullable Object state, FetchTree fetches) {
         Reference.Step path = new Reference.Step(part, owner.path());
-        if (part instanceof ToOneAttributeMapping toOne
-                && toOne.getCardinality() == ToOneAttributeMapping.Cardinality.ONE_TO_ONE) {
+        if (ModelInternals.isOneToOne(part) && part instanceof EntityValuedModelPart toOne) {
             // Has no state: the target shares the owner's id, or is found by its foreign key.
-            Object id = toOne.getReferencedPropertyName() == null ? owner.id() : null;
+            Object id = ModelInternals.refersToPrimaryKey(part) ? owner.id() : null;
             found.accept(new Reference(toOne.getEntityMappingType().getEntityPersister(), null, id, fetches, path));
         } else if (state != null && part instanceof EntityValuedModelPart target) {
             found.accept(new Reference(target.getEntityMappingType().getEntityPersister(), null, state, fetches, path));

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.read;
 
+import io.concordcache.hibernate.compat.QueryInternals;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -22,9 +23,7 @@ import org.hibernate.sql.results.graph.Fetch;
 import org.hibernate.sql.results.graph.FetchParent;
 import org.hibernate.sql.results.graph.embeddable.EmbeddableResultGraphNode;
 import org.hibernate.sql.results.graph.entity.AbstractEntityResultGraphNode;
-import org.hibernate.sql.results.graph.entity.internal.EntityFetchJoinedImpl;
 import org.hibernate.sql.results.jdbc.spi.JdbcValuesMapping;
-import org.hibernate.sql.results.jdbc.spi.JdbcValuesMappingProducer;
 import org.hibernate.sql.results.jdbc.spi.JdbcValuesMetadata;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +66,7 @@ public final class ShallowResultCheck {
         JdbcValuesMetadata metadata = items.get(0) instanceof JdbcValuesMetadata columns ? columns : null;
         ReferenceWalk walk = ReferenceWalk.ofHit(session, context.keys());
         try {
-            JdbcValuesMapping mapping = mappingProducer(query.statement())
+            JdbcValuesMapping mapping = QueryInternals.mappingProducer(query.statement())
                     .resolve(metadata, session.getLoadQueryInfluencers(), session.getFactory());
             Rows rows = new Rows(
                     items.subList(metadata == null ? 0 : 1, items.size() - 1),
@@ -79,16 +78,10 @@ public final class ShallowResultCheck {
                     rows.addReferences(parent, null);
                 }
             }
-        } catch (ReflectiveOperationException | RuntimeException e) {
+        } catch (RuntimeException e) {
             return true; // a native query that was cached with another result mapping; Hibernate decides
         }
         return walk.finish() <= 1;
-    }
-
-    /** The statement's class is in another package in Hibernate 6.6. */
-    private static JdbcValuesMappingProducer mappingProducer(Object select) throws ReflectiveOperationException {
-        return (JdbcValuesMappingProducer)
-                select.getClass().getMethod("getJdbcValuesMappingProducer").invoke(select);
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -96,8 +89,7 @@ public final class ShallowResultCheck {
         /** @param ownerId the identifier of the enclosing entity */
         void addReferences(FetchParent node, @Nullable Fetch ownerId) {
             Fetch id = ownerId;
-            if ((node instanceof EntityFetchJoinedImpl joined ? joined.getEntityResult() : node)
-                    instanceof AbstractEntityResultGraphNode result) {
+            if (QueryInternals.resultOf(node) instanceof AbstractEntityResultGraphNode result) {
                 id = result.getIdentifierFetch();
                 EntityPersister entity =
                         result.getEntityValuedModelPart().getEntityMappingType().getEntityPersister();
@@ -112,8 +104,8 @@ public final class ShallowResultCheck {
                 addEach(null, collection, PendingLoads.isKeyedByOwnerId(collection) ? id : null, FetchTree.of(node));
                 return;
             }
-            for (Fetch fetch : FetchTree.fetchesOf(node)) {
-                if (fetch instanceof FetchParent child && FetchTree.isJoined(fetch)) {
+            for (Fetch fetch : QueryInternals.fetchesOf(node)) {
+                if (fetch instanceof FetchParent child && QueryInternals.isJoined(fetch)) {
                     addReferences(child, id);
                 }
             }
@@ -137,7 +129,7 @@ public final class ShallowResultCheck {
         private Function<Object, @Nullable Object> readerOf(Fetch id) {
             if (id instanceof EmbeddableResultGraphNode composite) {
                 List<Function<Object, @Nullable Object>> parts = new ArrayList<>();
-                FetchTree.fetchesOf(composite).forEach(part -> parts.add(readerOf(part)));
+                QueryInternals.fetchesOf(composite).forEach(part -> parts.add(readerOf(part)));
                 return row -> parts.get(0).apply(row) == null
                         ? null
                         : parts.stream()

@@ -1,6 +1,6 @@
 package io.concordcache.hibernate.statement;
 
-import io.concordcache.hibernate.mapping.ReflectiveGetter;
+import io.concordcache.hibernate.compat.QueryInternals;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -17,22 +17,7 @@ final class BulkStatements {
     private static final Pattern SELECT = Pattern.compile("(?i)\\s*\\(*\\s*select\\b");
     private static final Pattern INSERT_OR_UPDATE = Pattern.compile("(?i)\\s*(?:insert\\s+into|update)\\b");
 
-    private static final ReflectiveGetter RESULT_MAPPING = new ReflectiveGetter("getJdbcValuesMappingProducer");
-
-    /** Only native queries have a {@code ResultSetMapping}, whose package differs between Hibernate versions. */
-    private static final ClassValue<Boolean> IS_NATIVE = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            return Stream.of(type.getMethods())
-                    .anyMatch(method -> method.getName().equals("addResultBuilder"));
-        }
-    };
-
     private BulkStatements() {}
-
-    static boolean isNativeQuery(JdbcOperationQuery query) {
-        return IS_NATIVE.get(RESULT_MAPPING.get(query).getClass());
-    }
 
     /** A query can write too: with {@code RETURNING}, or in the common table expressions of a multi-table statement. */
     static boolean isWrite(JdbcOperationQuery statement) {
@@ -55,7 +40,7 @@ final class BulkStatements {
     /** Returns the query spaces that the statement writes; empty if it may write any. */
     static Set<String> writtenSpaces(JdbcOperationQuery statement) {
         Set<String> known = Objects.requireNonNullElse(statement.getAffectedTableNames(), Set.of());
-        if (statement.getClass().getName().endsWith("Native")) { // its package differs between Hibernate versions
+        if (QueryInternals.isNativeMutation(statement)) {
             return known;
         }
         // Hibernate also lists the tables that the statement only reads.

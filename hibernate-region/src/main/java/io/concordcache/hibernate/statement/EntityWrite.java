@@ -1,20 +1,19 @@
 package io.concordcache.hibernate.statement;
 
+import io.concordcache.hibernate.compat.ModelInternals;
+import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Dependency;
-import io.concordcache.hibernate.mapping.MutationType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.hibernate.Version;
 import org.hibernate.engine.OptimisticLockStyle;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
-import org.hibernate.generator.Generator;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.proxy.HibernateProxy;
@@ -73,12 +72,8 @@ final class EntityWrite {
                         && persister.getPropertyVersionability()[attribute]);
     }
 
-    /** Hibernate 6.6's stateless session sets every generated id after the statement. */
     boolean hasIdBeforeInsert() {
-        Generator generator = persister.getGenerator();
-        return Version.getVersionString().startsWith("6.")
-                ? generator.getClass().getName().equals("org.hibernate.id.Assigned") // deprecated in 7
-                : !generator.generatedOnExecution();
+        return ModelInternals.hasIdBeforeStatelessInsert(persister);
     }
 
     Object cacheKey() {

@@ -1,12 +1,15 @@
 package io.concordcache.hibernate.statement;
 
 import io.concordcache.hibernate.access.DomainAccess;
+import io.concordcache.hibernate.compat.Mutation;
+import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.QueryInternals;
+import io.concordcache.hibernate.compat.StatementListener;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.DependencyGraph;
-import io.concordcache.hibernate.mapping.MutationType;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
@@ -21,6 +24,7 @@ import java.util.stream.Stream;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +69,19 @@ public final class StatementInvalidator implements StatementListener {
     }
 
     @Override
-    public Runnable beforeBulkStatement(SharedSessionContractImplementor session, JdbcOperationQuery statement) {
+    public void onMutationPlanned(SharedSessionContractImplementor session, Mutation mutation) {
+        var unused = beforeMutation(session, mutation);
+        TransactionSync.of(session).locks().releaseAfterFlush();
+    }
+
+    @Override
+    public Runnable beforeStatement(ExecutionContext execution, JdbcOperationQuery statement) {
+        return BulkStatements.isWrite(statement)
+                ? beforeBulkStatement(execution.getSession(), statement)
+                : beforeQuery(execution.getSession(), statement);
+    }
+
+    private Runnable beforeBulkStatement(SharedSessionContractImplementor session, JdbcOperationQuery statement) {
         return TransactionSync.of(session).locks().lockForStatement(() -> {
             Set<String> spaces = BulkStatements.writtenSpaces(statement);
             if (spaces.isEmpty()) {
@@ -82,10 +98,9 @@ public final class StatementInvalidator implements StatementListener {
         });
     }
 
-    @Override
-    public Runnable beforeQuery(SharedSessionContractImplementor session, JdbcOperationQuery query) {
+    private Runnable beforeQuery(SharedSessionContractImplementor session, JdbcOperationQuery query) {
         TransactionSync transaction = TransactionSync.of(session);
-        String sql = BulkStatements.isNativeQuery(query) ? query.getSqlString() : null;
+        String sql = QueryInternals.isNativeQuery(query) ? query.getSqlString() : null;
         String afterwards = sql == null ? transaction.origin().nativeSql() : sql; // a cursor delivers its rows later
         transaction.origin().setNativeSql(sql);
         Runnable endQuery = transaction.reads().beginQuery(query);

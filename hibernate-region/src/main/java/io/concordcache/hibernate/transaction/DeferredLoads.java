@@ -1,12 +1,11 @@
 package io.concordcache.hibernate.transaction;
 
+import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.raft.core.Bytes;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -59,25 +58,11 @@ final class DeferredLoads implements Synchronization {
     @Override
     public void beforeCompletion() {
         try {
-            canCommit = !isAborted(
+            canCommit = !SessionInternals.isAborted(
                     session.getJdbcCoordinator().getLogicalConnection().getPhysicalConnection());
             session.getJdbcCoordinator().afterStatementExecution();
         } catch (SQLException | RuntimeException e) {
             canCommit = false;
-        }
-    }
-
-    /** After a failed statement, PostgreSQL answers a commit with a rollback, and its driver reports success. */
-    private static boolean isAborted(Connection connection) throws SQLException {
-        try {
-            Connection driver = connection.unwrap(Connection.class);
-            return String.valueOf(
-                            driver.getClass().getMethod("getTransactionState").invoke(driver))
-                    .equals("FAILED");
-        } catch (ReflectiveOperationException | SQLException poolHidesTheDriver) {
-            try (Statement statement = connection.createStatement()) {
-                return !statement.execute("select 1");
-            }
         }
     }
 

@@ -106,6 +106,13 @@ public final class SessionReads {
         };
     }
 
+    /** Returns what must run after the load. */
+    public Runnable beginMultiLoad(EntityPersister entity, List<?> ids) {
+        MultiLoad outer = multiLoad;
+        multiLoad = new MultiLoad(entity, ids);
+        return () -> multiLoad = outer;
+    }
+
     public @Nullable MultiLoad multiLoad() {
         return multiLoad;
     }

@@ -2,6 +2,8 @@ package io.concordcache.hibernate.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.compat.Mutation;
+import io.concordcache.hibernate.compat.StatementListener;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.CacheMapping;
@@ -10,8 +12,6 @@ import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
-import io.concordcache.hibernate.statement.Mutation;
-import io.concordcache.hibernate.statement.StatementListener;
 import io.concordcache.raft.local.LocalStore;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
@@ -125,7 +125,7 @@ class DifferentialCanaryTest {
             throws ReflectiveOperationException {
         Object real = field(context, "invalidator").get(context);
         InvocationHandler filter =
-                (proxy, method, arguments) -> method.getName().equals("beforeMutation")
+                (proxy, method, arguments) -> method.getName().contains("Mutation")
                                 && isIgnored.test(arguments[0], ((Mutation) arguments[1]).instance())
                         ? (Runnable) () -> {}
                         : method.invoke(real, arguments);

@@ -1,6 +1,7 @@
-package io.concordcache.hibernate.statement;
+package io.concordcache.hibernate.compat;
 
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 
 /** Is called on the thread that executes a statement. What a method returns runs after the statement, even if that fails. */
@@ -8,9 +9,9 @@ public interface StatementListener {
     /** Precedes the write of one entity, or of one collection or its element. */
     Runnable beforeMutation(SharedSessionContractImplementor session, Mutation mutation);
 
-    /** Precedes an HQL, criteria or native statement. */
-    Runnable beforeBulkStatement(SharedSessionContractImplementor session, JdbcOperationQuery statement);
+    /** As {@link #beforeMutation}, for a write that the current flush will execute later. */
+    void onMutationPlanned(SharedSessionContractImplementor session, Mutation mutation);
 
-    /** Precedes a query or a load. */
-    Runnable beforeQuery(SharedSessionContractImplementor session, JdbcOperationQuery query);
+    /** Precedes a load, or an HQL, criteria or native statement. */
+    Runnable beforeStatement(ExecutionContext execution, JdbcOperationQuery statement);
 }

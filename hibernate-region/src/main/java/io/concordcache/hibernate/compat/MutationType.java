@@ -1,4 +1,4 @@
-package io.concordcache.hibernate.mapping;
+package io.concordcache.hibernate.compat;
 
 /** What a statement does to rows. Hibernate's enum of this name is not in the same package in all versions. */
 public enum MutationType {

@@ -1,0 +1,137 @@
+package io.concordcache.hibernate.compat;
+
+import java.lang.reflect.Member;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of Hibernate that the cache knows by name: those that it accesses by reflection, intercepts in a proxy, or looks for on the stack.
+ * Thread-safe.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // the members are never changed
+enum Coupling {
+    PROPERTY_IS_UPDATABLE(Need.ALWAYS, "mapping.Property#isUpdatable/0", "mapping.Property#isUpdateable/0"),
+    FOREIGN_KEYS(Need.ALWAYS, "mapping.Table#getForeignKeys/0"),
+    GENERATORS(
+            Need.ALWAYS,
+            "persister.entity.EntityPersister#getGenerators/0",
+            "tuple.entity.EntityMetamodel#getGenerators/0"),
+    ENTITY_METAMODEL(Need.BEFORE_7_2, "persister.entity.EntityPersister#getEntityMetamodel/0"),
+    EVENT_SESSION(Need.ALWAYS, "event.spi.AbstractEvent#getSession/0"),
+    FETCHES(Need.ALWAYS, "sql.results.graph.FetchParent#getFetches/0"),
+
+    SELECT_EXECUTOR(Need.ALWAYS, "engine.jdbc.spi.JdbcServices#getJdbcSelectExecutor/0"),
+    BULK_EXECUTOR(Need.ALWAYS, "engine.jdbc.spi.JdbcServices#getJdbcMutationExecutor/0"),
+    MAPPING_PRODUCER(
+            Need.ALWAYS,
+            "sql.exec.spi.JdbcSelect#getJdbcValuesMappingProducer/0",
+            "sql.exec.spi.JdbcOperationQuerySelect#getJdbcValuesMappingProducer/0"),
+    NATIVE_MAPPING(
+            Need.ALWAYS,
+            "query.results.ResultSetMapping#addResultBuilder/1",
+            "query.results.spi.ResultSetMapping#addResultBuilder/1"),
+    NATIVE_MUTATION(
+            Need.ALWAYS,
+            "sql.exec.internal.JdbcOperationQueryMutationNative#new/3",
+            "sql.exec.spi.JdbcOperationQueryMutationNative#new/3"),
+    CREATE_EXECUTOR(Need.ALWAYS, "engine.jdbc.mutation.spi.MutationExecutorService#createExecutor/3"),
+    EXECUTE_MUTATION(Need.ALWAYS, "engine.jdbc.mutation.MutationExecutor#execute/5"),
+    MUTATION_TARGET(Need.ALWAYS, "sql.model.MutationOperationGroup#getMutationTarget/0"),
+    MUTATION_TYPE(Need.ALWAYS, "sql.model.MutationOperationGroup#getMutationType/0"),
+    MUTATION_OPERATION(Need.ALWAYS, "sql.model.MutationOperationGroup#getOperation/int"),
+    MUTATION_TABLE(Need.ALWAYS, "sql.model.MutationOperation#getTableDetails/0"),
+    MUTATION_ROLE(Need.ALWAYS, "sql.model.GraphMutationTarget#getRolePath/0", "sql.model.MutationTarget#getRolePath/0"),
+    SCHEMA_TARGET(Need.ALWAYS, "tool.schema.internal.HibernateSchemaManagementTool#customTarget"),
+    STATELESS_REFRESH(Need.ALWAYS, "internal.StatelessSessionImpl#refresh/3"),
+
+    QUERY_SQL(Need.QUERY_CACHE, "cache.spi.QueryKey#sqlQueryString"),
+    QUERY_FILTERS(Need.QUERY_CACHE, "cache.spi.QueryKey#enabledFilterNames"),
+    QUERY_HASH(Need.QUERY_CACHE, "cache.spi.QueryKey#hashCode"),
+    QUERY_PARAMETERS(Need.QUERY_CACHE, "query.internal.QueryParameterBindingsImpl$ParameterBindingsMementoImpl#values"),
+    RESULT_ROWS(Need.QUERY_CACHE, "cache.internal.QueryResultsCacheImpl$CacheItem#results"),
+    COLUMN_NAMES(Need.QUERY_CACHE, "sql.results.jdbc.internal.CachedJdbcValuesMetadata#columnNames"),
+    COLUMN_TYPES(Need.QUERY_CACHE, "sql.results.jdbc.internal.CachedJdbcValuesMetadata#types"),
+    COLUMN_INDEXES(
+            Need.INDEXED_COLUMNS, "sql.results.jdbc.internal.CachedJdbcValuesMetadata#valueIndexesToCacheIndexes"),
+    NEW_COLUMNS(
+            Need.QUERY_CACHE,
+            "sql.results.jdbc.internal.CachedJdbcValuesMetadata#new/3",
+            "sql.results.jdbc.internal.CachedJdbcValuesMetadata#new/2"),
+
+    QUEUE_FACTORY(Need.FROM_8, "engine.spi.SessionFactoryImplementor#getActionQueueFactory/0"),
+    QUEUE_TYPE(Need.FROM_8, "action.queue.spi.ActionQueueFactory#getConfiguredQueueType/0"),
+    TABLE_DESCRIPTORS(Need.GRAPH_FLUSH, "persister.entity.EntityPersister#getTableDescriptors/0"),
+    TABLE_IS_INVERSE(Need.GRAPH_FLUSH, "action.queue.spi.meta.EntityTableDescriptor#isInverse/0"),
+    TABLE_NAME(Need.GRAPH_FLUSH, "action.queue.spi.meta.EntityTableDescriptor#name/0"),
+    OPERATION_KIND(Need.GRAPH_FLUSH, "action.queue.spi.plan.FlushOperation#getKind/0"),
+    OPERATION_TABLE(Need.GRAPH_FLUSH, "action.queue.spi.plan.FlushOperation#getTableExpression/0"),
+
+    MULTI_ID_LOADER(Need.SPEED, "persister.entity.AbstractEntityPersister#multiIdLoader"),
+    MULTI_ID_LOAD(Need.SPEED, "loader.ast.spi.MultiIdEntityLoader#load/3"),
+    NATURAL_ID_CHECK(Need.SPEED, "engine.spi.NaturalIdResolutions#cacheResolutionFromLoad/3"),
+    MULTI_NATURAL_ID_LOAD(Need.SPEED, "loader.ast.spi.MultiNaturalIdLoader#multiLoad/3"),
+    TRANSIENCE_CHECK(Need.SPEED, "persister.entity.EntityPersister#isTransient/2");
+
+    /** When a member must exist. */
+    enum Need {
+        ALWAYS,
+        BEFORE_7_2,
+        FROM_8,
+        QUERY_CACHE,
+        /** The query cache is on, and the constructor of its column metadata takes indexes. */
+        INDEXED_COLUMNS,
+        GRAPH_FLUSH,
+        /** Never: its absence costs only round trips. */
+        SPEED
+    }
+
+    private final Need need;
+    private final String description;
+    private final @Nullable Member member;
+
+    /** @param alternatives as {@link Members#find} takes them, below {@code org.hibernate}; the first that exists counts */
+    Coupling(Need need, String... alternatives) {
+        this.need = need;
+        description = "org.hibernate." + alternatives[0].replaceFirst("/.*", "()");
+        member = Stream.of(alternatives)
+                .flatMap(each -> Members.find("org.hibernate." + each).stream())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Describes the members of this need that are absent or inaccessible. */
+    static List<String> missing(Need need) {
+        return Stream.of(values())
+                .filter(each -> each.need == need && !each.exists())
+                .map(each -> each.description)
+                .toList();
+    }
+
+    boolean exists() {
+        return member != null;
+    }
+
+    boolean hasName(String name) {
+        return member != null && member.getName().equals(name);
+    }
+
+    boolean isMemberOf(Object target) {
+        return member != null && member.getDeclaringClass().isInstance(target);
+    }
+
+    Member member() {
+        return Objects.requireNonNull(member, description);
+    }
+
+    /** Reads the field, or calls the method. */
+    @Nullable
+    Object getOrNull(Object target, Object... arguments) {
+        return Members.get(member(), target, arguments);
+    }
+
+    Object get(Object target) {
+        return Objects.requireNonNull(getOrNull(target), description);
+    }
+}

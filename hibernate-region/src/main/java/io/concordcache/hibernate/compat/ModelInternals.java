@@ -1,0 +1,70 @@
+package io.concordcache.hibernate.compat;
+
+import java.util.Map;
+import java.util.stream.Stream;
+import org.hibernate.generator.Generator;
+import org.hibernate.generator.internal.TenantIdGeneration;
+import org.hibernate.mapping.ForeignKey;
+import org.hibernate.mapping.Property;
+import org.hibernate.mapping.Table;
+import org.hibernate.metamodel.mapping.ModelPart;
+import org.hibernate.metamodel.mapping.internal.BasicAttributeMapping;
+import org.hibernate.metamodel.mapping.internal.EntityCollectionPart;
+import org.hibernate.metamodel.mapping.internal.ToOneAttributeMapping;
+import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
+
+/** Answers questions about the mapping for which Hibernate has no stable SPI. */
+public final class ModelInternals {
+    private ModelInternals() {}
+
+    public static boolean isUpdatable(Property property) {
+        return (Boolean) Coupling.PROPERTY_IS_UPDATABLE.get(property);
+    }
+
+    public static Stream<ForeignKey> foreignKeys(Table table) {
+        Object keys = Coupling.FOREIGN_KEYS.get(table);
+        java.util.Collection<?> all = keys instanceof Map<?, ?> map ? map.values() : (java.util.Collection<?>) keys;
+        return all.stream().map(ForeignKey.class::cast);
+    }
+
+    /** Returns the index of the attribute with {@code @TenantId}, or -1. */
+    public static int tenantAttribute(EntityPersister entity) {
+        Object owner = Coupling.GENERATORS.isMemberOf(entity) ? entity : Coupling.ENTITY_METAMODEL.get(entity);
+        return Stream.of((Object[]) Coupling.GENERATORS.get(owner))
+                .map(TenantIdGeneration.class::isInstance)
+                .toList()
+                .indexOf(true);
+    }
+
+    /** Hibernate 6.6's stateless session sets every generated id after the statement. */
+    public static boolean hasIdBeforeStatelessInsert(EntityPersister entity) {
+        Generator generator = entity.getGenerator();
+        return HibernateVersion.isAtLeast(7, 0)
+                ? !generator.generatedOnExecution()
+                : generator.getClass().getName().equals("org.hibernate.id.Assigned");
+    }
+
+    public static boolean isBasic(ModelPart part) {
+        return part instanceof BasicAttributeMapping;
+    }
+
+    public static boolean isToOne(@Nullable ModelPart part) {
+        return part instanceof ToOneAttributeMapping;
+    }
+
+    /** Returns whether the part is an entity that is a collection's element or key. */
+    public static boolean isEntityInCollection(@Nullable ModelPart part) {
+        return part instanceof EntityCollectionPart;
+    }
+
+    /** Returns whether the part is a one-to-one association without a column of its own. */
+    public static boolean isOneToOne(ModelPart part) {
+        return part instanceof ToOneAttributeMapping toOne
+                && toOne.getCardinality() == ToOneAttributeMapping.Cardinality.ONE_TO_ONE;
+    }
+
+    public static boolean refersToPrimaryKey(ModelPart part) {
+        return part instanceof ToOneAttributeMapping toOne && toOne.getReferencedPropertyName() == null;
+    }
+}

@@ -1,0 +1,36 @@
+package io.concordcache.hibernate.compat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.hibernate.metamodel.mapping.TableDetails;
+import org.hibernate.sql.model.MutationOperationGroup;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The write of one entity, or of one collection or its element.
+ *
+ * @param target the persister
+ * @param tables as Hibernate names them
+ * @param instance null if Hibernate has none
+ */
+public record Mutation(
+        Object target,
+        MutationType type,
+        List<String> tables,
+        @Nullable Object instance) {
+    static Mutation of(MutationOperationGroup operations, @Nullable Object instance) {
+        List<String> tables = new ArrayList<>();
+        for (int i = 0; i < operations.getNumberOfOperations(); i++) {
+            Object operation = Coupling.MUTATION_OPERATION.getOrNull(operations, i);
+            if (operation != null) {
+                tables.add(((TableDetails) Coupling.MUTATION_TABLE.get(operation)).getTableName());
+            }
+        }
+        MutationType type = MutationType.valueOf(((Enum<?>) Coupling.MUTATION_TYPE.get(operations)).name());
+        return new Mutation(Coupling.MUTATION_TARGET.get(operations), type, tables, instance);
+    }
+
+    public String role() {
+        return (String) Coupling.MUTATION_ROLE.get(target);
+    }
+}

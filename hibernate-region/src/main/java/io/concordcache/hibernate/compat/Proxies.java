@@ -1,0 +1,63 @@
+package io.concordcache.hibernate.compat;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Member;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import org.hibernate.service.spi.Stoppable;
+import org.jspecify.annotations.Nullable;
+
+/** Decorates Hibernate's interfaces with dynamic proxies, because their signatures differ between versions. */
+final class Proxies {
+    private Proxies() {}
+
+    interface Invocation {
+        @Nullable
+        Object proceed() throws Throwable;
+    }
+
+    interface Advice {
+        @Nullable
+        Object around(String method, Object[] arguments, Invocation invocation) throws Throwable;
+    }
+
+    private record Handler(Object target, Advice advice) implements InvocationHandler {
+        @Override
+        public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+            return advice.around(method.getName(), arguments, () -> {
+                try {
+                    return method.invoke(target, arguments);
+                } catch (InvocationTargetException e) {
+                    throw e.getTargetException();
+                }
+            });
+        }
+    }
+
+    static <T> T of(Class<T> type, Object target, Advice advice) {
+        Class<?>[] types = target instanceof Stoppable ? new Class<?>[] {type, Stoppable.class} : new Class<?>[] {type};
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), types, new Handler(target, advice)));
+    }
+
+    static @Nullable Object proceed(Invocation invocation, Runnable after) throws Throwable {
+        try {
+            return invocation.proceed();
+        } finally {
+            after.run();
+        }
+    }
+
+    static boolean isProxy(Object service) {
+        return Proxy.isProxyClass(service.getClass()) && Proxy.getInvocationHandler(service) instanceof Handler;
+    }
+
+    /** Replaces the value of a field by a proxy, unless it is null. */
+    static void decorate(Member field, Object owner, Advice advice) {
+        Object target = Members.get(field, owner);
+        if (target != null) {
+            Members.set(field, owner, of(((Field) field).getType(), target, advice));
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.concordcache.hibernate.compat;
+
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.hibernate.engine.jdbc.mutation.MutationExecutor;
+import org.hibernate.engine.jdbc.mutation.spi.MutationExecutorService;
+import org.hibernate.engine.jdbc.spi.JdbcServices;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.service.Service;
+import org.hibernate.service.ServiceRegistry;
+import org.hibernate.service.spi.ServiceBinding;
+import org.hibernate.service.spi.ServiceRegistryImplementor;
+import org.hibernate.sql.exec.spi.ExecutionContext;
+import org.hibernate.sql.exec.spi.JdbcMutationExecutor;
+import org.hibernate.sql.exec.spi.JdbcOperationQuery;
+import org.hibernate.sql.exec.spi.JdbcSelectExecutor;
+import org.hibernate.sql.model.MutationOperationGroup;
+import org.hibernate.tool.schema.spi.SchemaManagementTool;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decorates the Hibernate services that execute statements.
+ */
+public final class ServiceDecorators {
+
+    private final Function<SessionFactoryImplementor, @Nullable StatementListener> listeners;
+
+    private ServiceDecorators(Function<SessionFactoryImplementor, @Nullable StatementListener> listeners) {
+        this.listeners = listeners;
+    }
+
+    /**
+     * Decorates the services, unless that has been done. A session factory looks up {@link JdbcServices} before it starts its cache.
+     *
+     * @param listeners returns null for a session factory without a cache
+     * @param afterSchemaReset follows the creation or truncation of tables
+     * @param afterSchemaGeneration follows their creation or update
+     */
+    public static void install(
+            ServiceRegistryImplementor registry,
+            Function<SessionFactoryImplementor, @Nullable StatementListener> listeners,
+            Runnable afterSchemaReset,
+            Runnable afterSchemaGeneration) {
+        ServiceDecorators decorators = new ServiceDecorators(listeners);
+        replace(registry, JdbcServices.class, decorators::decorate);
+        replace(registry, MutationExecutorService.class, decorators::decorate);
+        replace(
+                registry,
+                SchemaManagementTool.class,
+                new SchemaToolDecorator(registry, afterSchemaReset, afterSchemaGeneration));
+    }
+
+    public static boolean isDecorated(Object service) {
+        return Proxies.isProxy(service) || service instanceof SchemaToolDecorator.StandardTool;
+    }
+
+    private static <S extends Service> void replace(
+            ServiceRegistryImplementor registry, Class<S> role, UnaryOperator<S> decorator) {
+        ServiceBinding<S> binding = registry.locateServiceBinding(role);
+        // Initializes the service in its own registry, so that the session factory's does not memoize the original.
+        if (binding != null
+                && binding.getLifecycleOwner() instanceof ServiceRegistry owner
+                && owner.getService(role) != null
+                && !isDecorated(binding.getService())) {
+            binding.setService(decorator.apply(binding.getService()));
+        }
+    }
+
+    private MutationExecutorService decorate(MutationExecutorService service) {
+        return Proxies.of(MutationExecutorService.class, service, (factoryMethod, context, creation) -> {
+            Object created = creation.proceed();
+            if (!(created instanceof MutationExecutor)) {
+                return created;
+            }
+            MutationOperationGroup operations = (MutationOperationGroup) context[1];
+            SharedSessionContractImplementor session = (SharedSessionContractImplementor) context[2];
+            StatementListener listener = listeners.apply(session.getFactory());
+            if (listener == null) {
+                return created;
+            }
+            return Proxies.of(
+                    MutationExecutor.class,
+                    created,
+                    (method, arguments, invocation) -> Coupling.EXECUTE_MUTATION.hasName(method)
+                            ? Proxies.proceed(
+                                    invocation, listener.beforeMutation(session, Mutation.of(operations, arguments[0])))
+                            : invocation.proceed());
+        });
+    }
+
+    private JdbcServices decorate(JdbcServices services) {
+        JdbcMutationExecutor mutations =
+                Proxies.of(JdbcMutationExecutor.class, services.getJdbcMutationExecutor(), this::aroundStatement);
+        JdbcSelectExecutor selects =
+                Proxies.of(JdbcSelectExecutor.class, services.getJdbcSelectExecutor(), this::aroundStatement);
+        return Proxies.of(JdbcServices.class, services, (method, arguments, invocation) -> {
+            if (Coupling.SELECT_EXECUTOR.hasName(method)) {
+                return selects;
+            }
+            return Coupling.BULK_EXECUTOR.hasName(method) ? mutations : invocation.proceed();
+        });
+    }
+
+    private @Nullable Object aroundStatement(
+            String method, Object @Nullable [] arguments, Proxies.Invocation invocation) throws Throwable {
+        if (arguments != null && arguments[0] instanceof JdbcOperationQuery statement) {
+            for (Object argument : arguments) {
+                if (argument instanceof ExecutionContext context) {
+                    StatementListener listener =
+                            listeners.apply(context.getSession().getFactory());
+                    if (listener == null) {
+                        break;
+                    }
+                    return Proxies.proceed(invocation, listener.beforeStatement(context, statement));
+                }
+            }
+        }
+        return invocation.proceed();
+    }
+}
