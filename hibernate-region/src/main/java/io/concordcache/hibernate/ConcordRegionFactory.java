@@ -12,7 +12,6 @@ import io.concordcache.hibernate.read.ShallowResultCheck;
 import io.concordcache.hibernate.region.QueryResultsRegionImpl;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.StoreConnection;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
 import java.lang.ref.WeakReference;
@@ -39,7 +38,6 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.service.spi.ServiceRegistryAwareService;
 import org.hibernate.service.spi.ServiceRegistryImplementor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Hibernate's second-level cache ({@link RegionFactory}) on the replicated store. Enable it with
@@ -52,7 +50,6 @@ import org.slf4j.Logger;
 public final class ConcordRegionFactory implements RegionFactory, ServiceRegistryAwareService, StoreHolder {
     static final String REFERENCE_ENTRIES = "hibernate.cache.use_reference_entries";
 
-    private static final Logger LOG = Log.of(ConcordRegionFactory.class);
     private static final long serialVersionUID = 1;
 
     /** Lets the integrator find a factory that the application has wrapped in its own. */
@@ -106,12 +103,28 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
     }
 
     void integrate(Metadata metadata, SessionFactoryImplementor factory) {
-        cacheOf(factory).integrate(metadata, factory);
-        injectServices(factory.getServiceRegistry());
-        if (!ServiceDecorators.isDecorated(factory.getJdbcServices())) {
-            LOG.warn(
-                    "Bulk and native statements do not invalidate the cached data that depends on their tables, because the region factory is wrapped, or was added to the service registry directly."
-                            + " Pass it as hibernate.cache.region.factory_class instead");
+        SessionFactoryCache cache = cacheOf(factory);
+        factory.addObserver(new SessionFactoryObserver() {
+            @Override
+            public void sessionFactoryClosed(SessionFactory closed) {
+                release(factory.getSessionFactoryOptions(), cache);
+            }
+        });
+        cache.integrate(metadata, factory);
+        ServiceDecorators.adopt(factory);
+    }
+
+    /** The service registry, and so this instance, may outlive a session factory. */
+    private void release(SessionFactoryOptions options, SessionFactoryCache cache) {
+        boolean wasRunning;
+        synchronized (this) {
+            wasRunning = caches.remove(options, cache);
+            if (latest == cache) {
+                latest = caches.values().stream().findAny().orElse(null);
+            }
+        }
+        if (wasRunning) {
+            cache.stop();
         }
     }
 
@@ -123,7 +136,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
      */
     @Override
     public void start(SessionFactoryOptions options, Map<String, Object> configValues) {
-        CouplingCheck.verify();
+        injectServices((ServiceRegistryImplementor) options.getServiceRegistry()); // a wrapper may not pass the call on
         if (options.isQueryCacheEnabled()) {
             CouplingCheck.verifyQueryCache();
         }
@@ -143,8 +156,10 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
             cache.clearAfterSchemaReset();
         }
         cache.start();
-        caches.put(options, cache);
-        latest = cache;
+        synchronized (this) {
+            caches.put(options, cache);
+            latest = cache;
+        }
         STARTED.put(options, new WeakReference<>(this));
     }
 
@@ -245,9 +260,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
     /** Closes the store if this factory opened it and nothing else in the JVM uses it. */
     @Override
     public void stop() {
-        latest = null;
         wasSchemaReset = false;
-        caches.values().forEach(SessionFactoryCache::stop);
-        caches.clear();
+        caches.forEach(this::release);
     }
 }

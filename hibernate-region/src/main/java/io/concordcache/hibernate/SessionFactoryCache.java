@@ -4,6 +4,7 @@ import io.concordcache.hibernate.change.ChangeMetrics;
 import io.concordcache.hibernate.change.ChangePoller;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.ValueCodec;
+import io.concordcache.hibernate.compat.CacheEntryGuard;
 import io.concordcache.hibernate.compat.FlushPlanDecorators;
 import io.concordcache.hibernate.compat.MultiLoadDecorator;
 import io.concordcache.hibernate.compat.StatementListener;
@@ -11,6 +12,7 @@ import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.HitPathCheck;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.hibernate.region.RegionContext;
@@ -25,8 +27,10 @@ import io.concordcache.raft.log.Log;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.spi.SessionFactoryOptions;
 import org.hibernate.cache.CacheException;
@@ -49,6 +53,7 @@ final class SessionFactoryCache implements RegionContext {
     private final FreshnessGate freshness;
     private final SharedTransaction.JtaRegistry<SessionLocks> jtaTransactions = new SharedTransaction.JtaRegistry<>();
     private final StatementListener invalidator = new StatementInvalidator(this);
+    private final Set<String> warnings = ConcurrentHashMap.newKeySet();
     private final ChangeMetrics changeMetrics = new ChangeMetrics();
     private volatile @Nullable SessionFactoryImplementor sessionFactory;
     private volatile @Nullable LazyMapping mapping;
@@ -93,6 +98,7 @@ final class SessionFactoryCache implements RegionContext {
 
     void integrate(Metadata metadata, SessionFactoryImplementor factory) {
         sessionFactory = factory;
+        HitPathCheck.uncacheFailingCollections(metadata).forEach(LOG::warn);
         mapping = new LazyMapping(metadata, factory, settings);
     }
 
@@ -118,6 +124,7 @@ final class SessionFactoryCache implements RegionContext {
         MultiLoadDecorator.install(
                 sessionFactory(),
                 (session, entity, ids) -> TransactionSync.of(session).reads().beginMultiLoad(entity, ids));
+        sessionFactory().getMappingMetamodel().forEachEntityDescriptor(CacheEntryGuard::install);
         FlushPlanDecorators.install(sessionFactory(), invalidator);
         database().start();
         StoreConnection store = store();
@@ -148,6 +155,11 @@ final class SessionFactoryCache implements RegionContext {
     /** Adds the triggers for changes by plain SQL to a schema that Hibernate has created or updated. */
     void afterSchemaGeneration() {
         wasSchemaGenerated = true;
+        synchronized (regions) {
+            if (isReady) {
+                database().forgetTables();
+            }
+        }
         ChangePoller poller = changePoller;
         if (poller != null) {
             poller.install();
@@ -257,6 +269,13 @@ final class SessionFactoryCache implements RegionContext {
     @Override
     public DatabaseProbe database() {
         return requireIntegration().get().database();
+    }
+
+    @Override
+    public void warnOnce(String message) {
+        if (warnings.add(message)) {
+            LOG.warn(message);
+        }
     }
 
     /** Waits for a pending open, so that the directory and the port are free on return. */

@@ -43,13 +43,14 @@ class ArchitectureTest {
             .resideOutsideOfPackage(ROOT + ".compat")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("org.hibernate..internal..", "java.lang.invoke..")
+            .resideInAnyPackage("org.hibernate..internal..")
             .orShould()
             .dependOnClassesThat()
             .areAnnotatedWith("org.hibernate.Internal")
             .orShould()
             .dependOnClassesThat()
-            .haveNameMatching("java.lang.(reflect.(?!Type$)|StackWalker|StackTraceElement).*|org.hibernate.Version")
+            .haveNameMatching(
+                    "java.lang.(reflect.(?!Type$)|invoke.(Method|Var)Handle|StackWalker|StackTraceElement).*|org.hibernate.Version")
             .orShould()
             .callMethodWhere(DescribedPredicate.describe(
                     "is reflection",
@@ -114,7 +115,7 @@ class ArchitectureTest {
             .whereLayer("statement")
             .mayOnlyAccessLayers("compat", "mapping", "database", "transaction", "region", "access")
             .whereLayer("event")
-            .mayOnlyAccessLayers("compat", "access");
+            .mayOnlyAccessLayers("compat", "transaction", "access");
 
     @ArchTest
     static final ArchRule NO_PACKAGE_CYCLES =

@@ -205,10 +205,12 @@ class MappingLimitationsTest {
     private final Map<String, ?> cached =
             Map.of("hibernate.cache.concord.store", new LocalStore(System::currentTimeMillis));
 
-    private static List<String> answers(Map<String, ?> settings, Class<?> type) throws ReflectiveOperationException {
+    private static List<String> answers(Map<String, ?> settings, Class<?>... types)
+            throws ReflectiveOperationException {
+        Class<?> type = types[0];
         Object entity = type.getDeclaredConstructor().newInstance();
         List<String> answers = new ArrayList<>();
-        try (SessionFactory factory = new Databases().open(settings, type, Pet.class, Fish.class)) {
+        try (SessionFactory factory = new Databases().open(settings, types)) {
             factory.inTransaction(session -> session.persist(entity));
             for (int i = 0; i < 4; i++) {
                 factory.inTransaction(
@@ -229,14 +231,19 @@ class MappingLimitationsTest {
     @ParameterizedTest
     @ValueSource(classes = {Series.class, Owner.class, Converted.class, Selected.class})
     void theAnswersAreThoseWithoutACache(Class<?> type) throws ReflectiveOperationException {
-        assertThat(answers(cached, type))
+        assertSameAnswers(type, Pet.class, Fish.class);
+    }
+
+    /** Persists a new instance of the first type, and reads it repeatedly. */
+    static void assertSameAnswers(Class<?>... types) throws ReflectiveOperationException {
+        assertThat(answers(Map.of("hibernate.cache.concord.store", new LocalStore(System::currentTimeMillis)), types))
                 .isEqualTo(answers(
                         Map.of(
                                 "hibernate.cache.use_second_level_cache",
                                 "false",
                                 "hibernate.cache.use_query_cache",
                                 "false"),
-                        type));
+                        types));
     }
 
     @ParameterizedTest
@@ -280,7 +287,6 @@ class MappingLimitationsTest {
                             "identifier of " + Document.class.getName(),
                             "Document.body",
                             "Document.approval",
-                            "Document.signature",
                             "Series.points");
         }
     }

@@ -102,6 +102,7 @@ class StartupChecksTest {
 
             factory.inSession(
                     session -> assertThat(session.find(Item.class, 1L).name).isEqualTo("new"));
+            assertThat(factory.getCache().contains(Item.class, 1L)).isTrue();
         }
     }
 

@@ -1,13 +1,25 @@
 package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.compat.ModelInternals;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.transaction.LoadOrigin;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.core.Bytes;
 import java.io.Serializable;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.hibernate.cache.spi.DomainDataRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.CollectionDataAccess;
+import org.hibernate.cache.spi.entry.CollectionCacheEntry;
+import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.CollectionKey;
+import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.model.domain.NavigableRole;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.collection.CollectionPersister;
@@ -15,6 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Caches the element identifiers or values of collections. A change removes the collection's entry. */
 final class CollectionAccess extends DomainAccess implements CollectionDataAccess {
+    private static final int MAX_UNCONFIRMED = 10_000;
+
+    /** The keys that were empty after subselect fetching, and so were not cached. */
+    private final Set<Bytes> unconfirmed = ConcurrentHashMap.newKeySet();
+
     <R extends BaseRegion & DomainDataRegion> CollectionAccess(R region, NavigableRole role, AccessType type) {
         super(region, new Role(Role.Kind.COLLECTION, role.getFullPath()), type);
     }
@@ -36,5 +53,64 @@ final class CollectionAccess extends DomainAccess implements CollectionDataAcces
     @Override
     public Object getCacheKeyId(Object cacheKey) {
         return ((RegionKey) cacheKey).id();
+    }
+
+    /** Lets each transaction load one unconfirmed collection by its key, so that a page with empty collections still becomes warm. */
+    @Override
+    public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
+        Object value = super.get(session, key);
+        if (value == null
+                && unconfirmed.remove(bytes(key))
+                && TransactionSync.of(session).reads().of(region()).isFirstConfirmation()) {
+            RegionKey collection = (RegionKey) key;
+            session.getPersistenceContextInternal()
+                    .getBatchFetchQueue()
+                    .removeSubselect(session.generateEntityKey(
+                            collection.id(),
+                            Objects.requireNonNull(collection.collection()).getOwnerEntityPersister()));
+        }
+        return value;
+    }
+
+    /** A setter or callback can initialize a collection while a query is still filling it or its owner. After a hit, Hibernate would fill it twice. */
+    @Override
+    boolean allowsHit(SharedSessionContractImplementor session, RegionKey key) {
+        PersistenceContext entities = session.getPersistenceContextInternal();
+        if (entities.isLoadFinished()) {
+            return true;
+        }
+        CollectionPersister role = Objects.requireNonNull(key.collection());
+        CollectionKey inSession = new CollectionKey(role, key.id());
+        PersistentCollection<?> collection = entities.getCollection(inSession);
+        boolean isInSetter = collection != null
+                && collection.getOwner() != null
+                && entities.getEntry(collection.getOwner()) == null
+                && (role.isOneToMany() || role.isManyToMany())
+                && !role.useShallowQueryCacheLayout()
+                && role.getAttributeMapping().getPropertyAccess().getSetter().getMethodName() != null;
+        return !isInSetter && entities.getLoadContexts().findLoadingCollectionEntry(inSession) == null;
+    }
+
+    @Override
+    boolean equalsLoadById(SharedSessionContractImplementor session, RegionKey key, Object value) {
+        LoadOrigin origin = TransactionSync.of(session).origin();
+        CollectionPersister collection = Objects.requireNonNull(key.collection());
+        Object[] elements = ((CollectionCacheEntry)
+                        collection.getCacheEntryStructure().destructure(value, session.getFactory()))
+                .getState();
+        if (elements.length == 0) {
+            if (origin.followsSubselect(role().name()) && ModelInternals.isKeyedByOwnerId(collection)) {
+                if (unconfirmed.size() >= MAX_UNCONFIRMED) {
+                    unconfirmed.clear();
+                }
+                unconfirmed.add(key.bytes());
+            }
+            return origin.trustsEmpty(role().name(), loaderSql());
+        }
+        return switch (origin.coverageOf(role().name(), loaderSql())) {
+            case EXACT -> true;
+            case REPEATED -> context().values().areDistinct(elements);
+            case PARTIAL -> false;
+        };
     }
 }

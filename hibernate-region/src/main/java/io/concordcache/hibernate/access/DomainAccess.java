@@ -2,6 +2,8 @@ package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.Callers;
+import io.concordcache.hibernate.compat.ModelInternals;
+import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.read.CachedRole;
@@ -15,7 +17,6 @@ import io.concordcache.raft.core.Bytes;
 import jakarta.persistence.CacheStoreMode;
 import java.io.Serializable;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.hibernate.cache.CacheException;
@@ -122,12 +123,45 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     @Override
     public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
-        return DomainReader.read(this, session, (RegionKey) key);
+        if (!isCacheable(key) || !allowsHit(session, (RegionKey) key)) {
+            region.counters().miss();
+            return null;
+        }
+        Object value = DomainReader.read(this, session, (RegionKey) key);
+        return value != null && context().mapping().limitations().hasSharedMutableState(role)
+                ? context().values().copy(region.getName(), value)
+                : value;
+    }
+
+    /** Returns false if Hibernate would use a hit for this request wrongly. */
+    boolean allowsHit(SharedSessionContractImplementor session, RegionKey key) {
+        return true;
+    }
+
+    private static boolean isCacheable(Object key) {
+        return ((RegionKey) key).isCacheable();
     }
 
     /** Returns whether the session sees other rows than the sessions that share the entry. */
     boolean isBypassedBy(SharedSessionContractImplementor session, @Nullable EntityPersister entity) {
-        return TransactionSync.of(session).isRootTenant();
+        return TransactionSync.of(session).isRootTenant() || readsOtherValues(session, entity);
+    }
+
+    private boolean readsOtherValues(SharedSessionContractImplementor session, @Nullable EntityPersister entity) {
+        if (SessionInternals.readsHistory(session) && (entity == null || ModelInternals.mayHaveHistory(entity))) {
+            context()
+                    .warnOnce(
+                            "Sessions that read history get it from the database, because the cache holds only the present");
+            return true;
+        }
+        if (SessionInternals.hasOwnTimeZone(session)
+                && context().mapping().limitations().hasTimes(role)) {
+            context()
+                    .warnOnce(
+                            "Sessions with their own JDBC time zone read data with times from the database. To cache it, use hibernate.jdbc.time_zone instead");
+            return true;
+        }
+        return false;
     }
 
     @Override
@@ -158,14 +192,22 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         if (!storesValues() || !region.isUsable() || isBypassedBy(session, ((RegionKey) key).entity())) {
             return false;
         }
+        if (!isCacheable(key)) {
+            context()
+                    .warnOnce(
+                            role.name()
+                                    + " is read from the database, because Hibernate cannot make a cache key of its identifier. That must be Serializable, and refer only to primary keys");
+            return false;
+        }
         // Hibernate 6.6 has no CacheMode.isRefreshEnabled.
         if (session.getCacheMode().getJpaStoreMode() == CacheStoreMode.REFRESH) {
-            return refresh(transaction, bytes(key), value);
+            return refresh(transaction, bytes(key), mayCacheLoad(session, (RegionKey) key, value) ? value : null);
         }
         // Hibernate 6.6 does not pass the minimal-puts setting when it loads entities.
         boolean isMinimal = minimalPutOverride
                 || session.getFactory().getSessionFactoryOptions().isMinimalPutsEnabled();
-        if (!mayCacheLoads(transaction) || (isMinimal && region.reader().containsLocally(bytes(key), tag.get()))) {
+        if (!mayCacheLoad(session, (RegionKey) key, value)
+                || (isMinimal && region.reader().containsLocally(bytes(key), tag.get()))) {
             return false;
         }
         Bytes state = context().values().write(region.getName(), tag.get(), value);
@@ -178,16 +220,26 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         return isWatched() ? transaction.reads().sendAfterCommit(state, sending) : sending.getAsBoolean();
     }
 
-    /** Other SQL than the loader's can return a deleted or restricted row, another tenant's, or computed values. */
-    private boolean mayCacheLoads(TransactionSync transaction) {
-        return !transaction.locks().hasPending()
-                && Objects.equals(
-                        transaction.origin().nativeSql(), context().mapping().loaderSql(role));
+    private boolean mayCacheLoad(SharedSessionContractImplementor session, RegionKey key, Object value) {
+        return equalsLoadById(session, key, value)
+                && !TransactionSync.of(session).locks().hasPending();
     }
 
-    /** Replaces the entry, or evicts it if the loaded state cannot be stored or may be uncommitted. */
-    private boolean refresh(TransactionSync transaction, Bytes key, Object value) {
-        Bytes state = mayCacheLoads(transaction) ? context().values().write(region.getName(), tag.get(), value) : null;
+    /** Returns whether the value that the session has just loaded is known to equal that of the role's own loader. */
+    abstract boolean equalsLoadById(SharedSessionContractImplementor session, RegionKey key, Object value);
+
+    final Role role() {
+        return role;
+    }
+
+    /** Returns the SQL of the role's custom loader, or null. */
+    final @Nullable String loaderSql() {
+        return context().mapping().loaderSql(role);
+    }
+
+    /** Replaces the entry, or evicts it if the loaded state is not trusted (null) or cannot be stored. */
+    private boolean refresh(TransactionSync transaction, Bytes key, @Nullable Object value) {
+        Bytes state = value != null ? context().values().write(region.getName(), tag.get(), value) : null;
         if (state == null) {
             region.writer().discard(key);
             return false;
@@ -206,7 +258,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         TransactionSync transaction = TransactionSync.of(session);
         boolean isShared = (session.getTenantIdentifierValue() != null || hasTenants())
                 && !context().mapping().isPerTenant(role);
-        if ((isShared || hasAmbiguousKeys() || transaction.isRootTenant())
+        if ((isShared || !isCacheable(key) || hasAmbiguousKeys() || transaction.isRootTenant())
                 && transaction.locks().mayWrite()) {
             transaction.locks().lockAll(region);
         } else {
@@ -217,7 +269,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     /** Locks the key of a new row, which no tenant has cached. */
     final void lockNew(SharedSessionContractImplementor session, Object key) {
         TransactionSync transaction = TransactionSync.of(session);
-        if (cachesWrites() && !transaction.isRootTenant()) {
+        if (cachesWrites() && isCacheable(key) && !transaction.isRootTenant()) {
             transaction.locks().lock(region, bytes(key));
         }
     }
@@ -236,8 +288,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     /** Records the value that the transaction wrote. Returns whether it will be cached, barring a concurrent write. */
     final boolean fill(SharedSessionContractImplementor session, Object key, @Nullable Object value) {
-        Bytes bytes =
-                value == null || !cachesWrites() ? null : context().values().write(region.getName(), tag.get(), value);
+        Bytes bytes = value == null || !cachesWrites() || readsOtherValues(session, ((RegionKey) key).entity())
+                ? null
+                : context().values().write(region.getName(), tag.get(), value);
         boolean isFilled = TransactionSync.of(session).locks().fill(region, bytes(key), bytes);
         if (isFilled && bytes != null && region.isOpen()) {
             region.writer().recordSent(bytes(key), bytes);
@@ -246,7 +299,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     /** Records the refreshed state of a row that the transaction inserted. */
-    public final void recordRefresh(SharedSessionContractImplementor session, Object key, Object value) {
+    public void recordRefresh(SharedSessionContractImplementor session, Object key, Object value) {
         Bytes bytes = cachesWrites() ? context().values().write(region.getName(), tag.get(), value) : null;
         if (bytes != null) {
             TransactionSync.of(session).locks().recordRefresh(region, bytes(key), bytes);

@@ -1,16 +1,19 @@
 package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.compat.CacheEntryGuard;
+import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
-import io.concordcache.hibernate.mapping.WrittenStateCheck;
 import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.transaction.LoadOrigin;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import java.io.Serializable;
+import java.util.Arrays;
 import java.util.Objects;
-import java.util.function.Function;
+import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.cache.spi.DomainDataRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.EntityDataAccess;
@@ -61,6 +64,39 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
         return ((RegionKey) cacheKey).id();
     }
 
+    @Override
+    boolean equalsLoadById(SharedSessionContractImplementor session, RegionKey key, Object value) {
+        LoadOrigin origin = TransactionSync.of(session).origin();
+        if (!origin.trustsEntity(role().name(), loaderSql())) {
+            origin.distrustInstances(role().name());
+            return false;
+        }
+        return isComplete(entry(key, value));
+    }
+
+    /** Returns false for state that a hit would not restore: without an eager attribute, or with a collection whose key has only nulls. */
+    private boolean isComplete(CacheEntry entry) {
+        EntityPersister entity =
+                context().sessionFactory().getMappingMetamodel().getEntityDescriptor(entry.getSubclass());
+        Object[] state = entry.getDisassembledState();
+        for (int i = 0; i < state.length; i++) {
+            boolean isLost = entity.getPropertyTypes()[i].isCollectionType()
+                    ? state[i] instanceof Object[] parts && Arrays.stream(parts).allMatch(Objects::isNull)
+                    : LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(state[i]) && !entity.getPropertyLaziness()[i];
+            if (isLost) {
+                return false;
+            }
+        }
+        return !CacheEntryGuard.isPlaceholder(entry);
+    }
+
+    @Override
+    public void recordRefresh(SharedSessionContractImplementor session, Object key, Object value) {
+        if (isComplete(entry(key, value)) && !isBypassedBy(session, persister(key))) {
+            super.recordRefresh(session, key, value);
+        }
+    }
+
     /** Locks the key, so that a late {@link #afterInsert} cannot undo a concurrent delete. */
     @Override
     public boolean insert(
@@ -72,7 +108,7 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     @Override
     public boolean afterInsert(
             SharedSessionContractImplementor session, Object key, Object value, @Nullable Object version) {
-        return cachesWrites() && fill(session, key, ifExact(key, value, CacheMapping.EntityColumns::afterInsert));
+        return cachesWrites() && fill(session, key, ifExact(session, key, value, MutationType.INSERT));
     }
 
     @Override
@@ -96,21 +132,25 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
             @Nullable Object previousVersion,
             @Nullable SoftLock lock) {
         checkWritable();
-        return fill(session, key, ifExact(key, value, CacheMapping.EntityColumns::afterUpdate));
+        return fill(session, key, ifExact(session, key, value, MutationType.UPDATE));
     }
 
-    /** Returns the written state, or null if the database may have stored something else. */
+    /** Returns the written state, or null unless the database is known to have stored it. */
     private @Nullable Object ifExact(
-            Object key, @Nullable Object value, Function<CacheMapping.EntityColumns, WrittenStateCheck> check) {
+            SharedSessionContractImplementor session, Object key, @Nullable Object value, MutationType type) {
         DatabaseSchema schema = context().database().schema();
         if (value == null || schema == null) {
             return null;
         }
         CacheEntry entry = entry(key, value);
-        return check.apply(context().mapping().entity(entry.getSubclass()))
-                        .isExact(entry.getDisassembledState(), schema.columns())
-                ? value
-                : null;
+        CacheMapping.EntityColumns columns = context().mapping().entity(entry.getSubclass());
+        Object[] state = entry.getDisassembledState();
+        boolean isExact = type == MutationType.INSERT
+                ? columns.afterInsert().isExact(new Object[] {((RegionKey) key).parts(), state}, schema.columns())
+                : columns.afterUpdate().isExact(state, schema.columns())
+                        && (context().mapping().updatesAllColumns(entry.getSubclass())
+                                || TransactionSync.of(session).origin().trustsInstances(role().name()));
+        return isExact && isComplete(entry) ? value : null;
     }
 
     /** An entity of another subclass is a miss. Hibernate would discard it, and delete its collections at the next flush. */
@@ -123,6 +163,11 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
                         || wanted.isSubclassEntityName(entry(key, value).getSubclass())
                 ? value
                 : null;
+    }
+
+    @Override
+    boolean allowsHit(SharedSessionContractImplementor session, RegionKey key) {
+        return EntityHitCheck.allows(session, persister(key), key.id(), context());
     }
 
     /** On a hit, Hibernate would leave the associations of an entity graph or a fetch profile uninitialized. */

@@ -4,6 +4,7 @@ import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.log.Log;
 import java.io.Serializable;
 import org.hibernate.cache.CacheException;
@@ -11,7 +12,10 @@ import org.hibernate.cache.spi.DomainDataRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.NaturalIdDataAccess;
 import org.hibernate.cache.spi.access.SoftLock;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.spi.Status;
 import org.hibernate.metamodel.model.domain.NavigableRole;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.entity.EntityPersister;
@@ -40,6 +44,18 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
     @Override
     public Object getNaturalIdValues(Object cacheKey) {
         return ((RegionKey) cacheKey).id();
+    }
+
+    /** Unless it is reading the entity's row, Hibernate has the value from a load by id or by natural id. */
+    @Override
+    boolean equalsLoadById(SharedSessionContractImplementor session, RegionKey key, Object id) {
+        PersistenceContext entities = session.getPersistenceContextInternal();
+        Object entity = entities.getEntity(session.generateEntityKey(
+                id, session.getFactory().getMappingMetamodel().getEntityDescriptor(role().name())));
+        EntityEntry entry = entity == null ? null : entities.getEntry(entity);
+        return entry == null
+                || entry.getStatus() != Status.LOADING
+                || TransactionSync.of(session).origin().trustsEntity(role().name(), loaderSql());
     }
 
     @Override

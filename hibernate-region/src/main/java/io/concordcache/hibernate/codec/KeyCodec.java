@@ -38,7 +38,7 @@ public final class KeyCodec {
             Object id, EntityPersister persister, SessionFactoryImplementor factory, @Nullable String tenant) {
         Type type = persister.getIdentifierType();
         Object typed = coerceId(id, type, factory);
-        Object parts = type.disassemble(typed, factory);
+        Object parts = disassemble(typed, type, factory);
         return new RegionKey(ofEntityParts(parts, persister, tenant), typed, parts, persister, null);
     }
 
@@ -52,13 +52,21 @@ public final class KeyCodec {
             Object id, CollectionPersister persister, SessionFactoryImplementor factory, @Nullable String tenant) {
         Type type = persister.getKeyType();
         Object typed = coerceId(id, type, factory);
-        Object parts = type.disassemble(typed, factory);
+        Object parts = disassemble(typed, type, factory);
         return new RegionKey(ofCollectionParts(parts, persister, tenant), typed, parts, null, persister);
     }
 
     /** As {@link #ofEntityParts}, for a collection. */
     public Bytes ofCollectionParts(Object parts, CollectionPersister persister, @Nullable String tenant) {
         return encode('C', persister.getRole(), tenant, parts);
+    }
+
+    private static Object disassemble(Object id, Type type, SessionFactoryImplementor factory) {
+        try {
+            return type.disassemble(id, factory);
+        } catch (RuntimeException e) {
+            return RegionKey.NO_PARTS;
+        }
     }
 
     /**

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * equal if their bytes are.
  */
 public final class RegionKey {
+    /** Stands in for an identifier that Hibernate cannot disassemble. */
+    static final Object NO_PARTS = new Object[0];
+
     private final Bytes bytes;
     private final Object origin;
 
@@ -51,6 +54,11 @@ public final class RegionKey {
     /** Returns the disassembled identifier of an entity or collection. */
     public Object parts() {
         return parts;
+    }
+
+    /** Returns false if the bytes do not identify a row, so that nothing may be stored under them. */
+    public boolean isCacheable() {
+        return parts != NO_PARTS;
     }
 
     public Object id() {

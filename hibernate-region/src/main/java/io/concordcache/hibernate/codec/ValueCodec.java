@@ -45,7 +45,10 @@ import org.slf4j.Logger;
 public final class ValueCodec {
     private static final Logger LOG = Log.of(ValueCodec.class);
     private static final int TAG_LENGTH = Long.BYTES;
-    private static final int FORMAT = 3;
+
+    /** Format 3 has the same bytes, but may hold state that no load by id returns. */
+    private static final int FORMAT = 4;
+
     private static final int INITIAL_LENGTH = 256;
     private static final byte OTHER = 0;
     private static final byte ENTITY = 1;
@@ -201,6 +204,26 @@ public final class ValueCodec {
         } else {
             out.writeByte(OTHER);
             TupleCodec.write(out, marshaller(), results.toStored(value, factory.get()));
+        }
+    }
+
+    /** Returns a deep copy of a value, or null if it cannot be stored. */
+    public @Nullable Object copy(String region, Object value) {
+        Bytes bytes = write(region, 0, value);
+        return bytes == null ? null : read(region, 0, bytes);
+    }
+
+    /** Returns whether the elements of a collection can be encoded, and no two alike. */
+    public boolean areDistinct(Object[] elements) {
+        Set<Bytes> seen = new HashSet<>();
+        try {
+            return Arrays.stream(elements).allMatch(element -> {
+                EncodingWriter out = new EncodingWriter(2 * Long.BYTES);
+                TupleCodec.write(out, marshaller(), element);
+                return seen.add(Bytes.wrap(out.toBytes()));
+            });
+        } catch (MarshalException e) {
+            return false;
         }
     }
 

@@ -20,6 +20,11 @@ public final class Callers {
         return isCalledFrom(Coupling.TRANSIENCE_CHECK::hasName);
     }
 
+    /** Returns whether that check is for the argument of {@code persist}. */
+    public static boolean isPersist() {
+        return isCalledFrom(Coupling.PERSIST::hasName);
+    }
+
     private static boolean isCalledFrom(Predicate<String> method) {
         return StackWalker.getInstance()
                 .walk(frames -> inHibernate(frames).limit(DEPTH).anyMatch(frame -> method.test(frame.getMethodName())));

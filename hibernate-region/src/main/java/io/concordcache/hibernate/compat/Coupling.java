@@ -28,10 +28,9 @@ enum Coupling {
             Need.ALWAYS,
             "sql.exec.spi.JdbcSelect#getJdbcValuesMappingProducer/0",
             "sql.exec.spi.JdbcOperationQuerySelect#getJdbcValuesMappingProducer/0"),
-    NATIVE_MAPPING(
-            Need.ALWAYS,
-            "query.results.ResultSetMapping#addResultBuilder/1",
-            "query.results.spi.ResultSetMapping#addResultBuilder/1"),
+    BUILD_PRODUCER(Need.ALWAYS, "sql.results.jdbc.spi.JdbcValuesMappingProducerProvider#buildMappingProducer/2"),
+    FACTORY_JDBC_SERVICES(Need.WRAPPED_FACTORY, "internal.SessionFactoryImpl#jdbcServices"),
+    MEMOIZED_SERVICES(Need.WRAPPED_FACTORY, "service.internal.AbstractServiceRegistryImpl#initializedServiceByRole"),
     NATIVE_MUTATION(
             Need.ALWAYS,
             "sql.exec.internal.JdbcOperationQueryMutationNative#new/3",
@@ -68,8 +67,22 @@ enum Coupling {
     OPERATION_KIND(Need.GRAPH_FLUSH, "action.queue.spi.plan.FlushOperation#getKind/0"),
     OPERATION_TABLE(Need.GRAPH_FLUSH, "action.queue.spi.plan.FlushOperation#getTableExpression/0"),
 
-    MULTI_ID_LOADER(Need.SPEED, "persister.entity.AbstractEntityPersister#multiIdLoader"),
-    MULTI_ID_LOAD(Need.SPEED, "loader.ast.spi.MultiIdEntityLoader#load/3"),
+    MULTI_ID_LOADER(Need.ALWAYS, "persister.entity.AbstractEntityPersister#multiIdLoader"),
+    MULTI_ID_LOAD(Need.ALWAYS, "loader.ast.spi.MultiIdEntityLoader#load/3"),
+    MULTI_ID_ORDER(
+            Need.ALWAYS,
+            "loader.ast.spi.MultiLoadOptions#isOrderReturnEnabled/0",
+            "loader.ast.spi.MultiLoadOptions#getOrderingMode/0"),
+    MULTI_ID_REMOVALS(Need.FROM_7_4, "loader.ast.spi.MultiLoadOptions#getRemovalsMode/0"),
+    MULTI_ID_READ_ONLY(Need.FROM_7, "loader.ast.spi.MultiIdLoadOptions#getReadOnly/1"),
+    ENTRY_BUILDER(Need.ALWAYS, "persister.entity.AbstractEntityPersister#cacheEntryHelper"),
+
+    PERSIST(Need.ALWAYS, "event.spi.PersistEventListener#onPersist/1"),
+    COLLECTION_READ_ONLY(Need.FROM_7_4, "engine.spi.CollectionEntry#setReadOnly/2"),
+    TEMPORAL_IDENTIFIER(Need.FROM_7_4, "engine.spi.LoadQueryInfluencers#getTemporalIdentifier/0"),
+    AUXILIARY_COLUMN(Need.FROM_7_4, "mapping.RootClass#getAuxiliaryColumn/1"),
+    AUXILIARY_MAPPING(Need.FROM_7_4, "metamodel.mapping.EntityMappingType#getAuxiliaryMapping/0"),
+
     NATURAL_ID_CHECK(Need.SPEED, "engine.spi.NaturalIdResolutions#cacheResolutionFromLoad/3"),
     MULTI_NATURAL_ID_LOAD(Need.SPEED, "loader.ast.spi.MultiNaturalIdLoader#multiLoad/3"),
     TRANSIENCE_CHECK(Need.SPEED, "persister.entity.EntityPersister#isTransient/2");
@@ -78,11 +91,15 @@ enum Coupling {
     enum Need {
         ALWAYS,
         BEFORE_7_2,
+        FROM_7,
+        FROM_7_4,
         FROM_8,
         QUERY_CACHE,
         /** The query cache is on, and the constructor of its column metadata takes indexes. */
         INDEXED_COLUMNS,
         GRAPH_FLUSH,
+        /** The application has wrapped the region factory in its own. */
+        WRAPPED_FACTORY,
         /** Never: its absence costs only round trips. */
         SPEED
     }

@@ -4,14 +4,18 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.hibernate.generator.Generator;
 import org.hibernate.generator.internal.TenantIdGeneration;
+import org.hibernate.mapping.Column;
 import org.hibernate.mapping.ForeignKey;
 import org.hibernate.mapping.Property;
+import org.hibernate.mapping.RootClass;
 import org.hibernate.mapping.Table;
 import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.metamodel.mapping.internal.BasicAttributeMapping;
 import org.hibernate.metamodel.mapping.internal.EntityCollectionPart;
 import org.hibernate.metamodel.mapping.internal.ToOneAttributeMapping;
+import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
 import org.jspecify.annotations.Nullable;
 
 /** Answers questions about the mapping for which Hibernate has no stable SPI. */
@@ -66,5 +70,26 @@ public final class ModelInternals {
 
     public static boolean refersToPrimaryKey(ModelPart part) {
         return part instanceof ToOneAttributeMapping toOne && toOne.getReferencedPropertyName() == null;
+    }
+
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
+    public static boolean isKeyedByOwnerId(CollectionPersister collection) {
+        return collection.getCollectionType().useLHSPrimaryKey();
+    }
+
+    /** Returns whether the entity's state may depend on the time at which a session reads. */
+    public static boolean mayHaveHistory(EntityPersister entity) {
+        return entity.isInherited()
+                || Coupling.AUXILIARY_MAPPING.getOrNull(entity) != null
+                || Stream.of(entity.getPropertyTypes())
+                        .anyMatch(type -> !(type instanceof BasicType) && !type.isCollectionType());
+    }
+
+    /** Returns the column that hides the removed rows of a {@code @Temporal} entity, or null. */
+    public static @Nullable String endOfValidityColumn(RootClass entity) {
+        return Coupling.AUXILIARY_COLUMN.exists()
+                        && Coupling.AUXILIARY_COLUMN.getOrNull(entity, "rowEnd") instanceof Column column
+                ? column.getName()
+                : null;
     }
 }

@@ -15,10 +15,6 @@ public final class QueryInternals {
         return (JdbcValuesMappingProducer) Coupling.MAPPING_PRODUCER.get(select);
     }
 
-    public static boolean isNativeQuery(JdbcOperationQuery select) {
-        return Coupling.NATIVE_MAPPING.isMemberOf(mappingProducer(select));
-    }
-
     public static boolean isNativeMutation(JdbcOperationQuery statement) {
         return Coupling.NATIVE_MUTATION.isMemberOf(statement);
     }

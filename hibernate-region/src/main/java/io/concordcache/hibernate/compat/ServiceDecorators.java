@@ -1,7 +1,11 @@
 package io.concordcache.hibernate.compat;
 
+import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.hibernate.ScrollableResults;
 import org.hibernate.engine.jdbc.mutation.MutationExecutor;
 import org.hibernate.engine.jdbc.mutation.spi.MutationExecutorService;
 import org.hibernate.engine.jdbc.spi.JdbcServices;
@@ -11,11 +15,14 @@ import org.hibernate.service.Service;
 import org.hibernate.service.ServiceRegistry;
 import org.hibernate.service.spi.ServiceBinding;
 import org.hibernate.service.spi.ServiceRegistryImplementor;
+import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcMutationExecutor;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.hibernate.sql.exec.spi.JdbcSelectExecutor;
 import org.hibernate.sql.model.MutationOperationGroup;
+import org.hibernate.sql.results.jdbc.spi.JdbcValuesMappingProducer;
+import org.hibernate.sql.results.jdbc.spi.JdbcValuesMappingProducerProvider;
 import org.hibernate.tool.schema.spi.SchemaManagementTool;
 import org.jspecify.annotations.Nullable;
 
@@ -44,11 +51,26 @@ public final class ServiceDecorators {
             Runnable afterSchemaGeneration) {
         ServiceDecorators decorators = new ServiceDecorators(listeners);
         replace(registry, JdbcServices.class, decorators::decorate);
+        replace(registry, JdbcValuesMappingProducerProvider.class, decorators::decorate);
         replace(registry, MutationExecutorService.class, decorators::decorate);
         replace(
                 registry,
                 SchemaManagementTool.class,
                 new SchemaToolDecorator(registry, afterSchemaReset, afterSchemaGeneration));
+    }
+
+    /** Gives the decorated services to a session factory that has looked them up earlier, because its region factory is wrapped. */
+    public static void adopt(SessionFactoryImplementor factory) {
+        if (isDecorated(factory.getJdbcServices())) {
+            return;
+        }
+        List<String> missing = Coupling.missing(Coupling.Need.WRAPPED_FACTORY);
+        if (!missing.isEmpty()) {
+            throw CouplingCheck.unsupported(missing, ", or do not wrap the region factory");
+        }
+        ServiceRegistry services = factory.getServiceRegistry();
+        ((Map<?, ?>) Coupling.MEMOIZED_SERVICES.get(services)).remove(JdbcServices.class);
+        Members.set(Coupling.FACTORY_JDBC_SERVICES.member(), factory, services.requireService(JdbcServices.class));
     }
 
     public static boolean isDecorated(Object service) {
@@ -89,6 +111,17 @@ public final class ServiceDecorators {
         });
     }
 
+    private JdbcValuesMappingProducerProvider decorate(JdbcValuesMappingProducerProvider provider) {
+        return Proxies.of(JdbcValuesMappingProducerProvider.class, provider, (method, arguments, invocation) -> {
+            Object result = invocation.proceed();
+            return result instanceof JdbcValuesMappingProducer producer
+                            && Coupling.BUILD_PRODUCER.hasName(method)
+                            && listeners.apply((SessionFactoryImplementor) arguments[1]) != null
+                    ? GeneratedSelect.mark(producer, (SelectStatement) arguments[0])
+                    : result;
+        });
+    }
+
     private JdbcServices decorate(JdbcServices services) {
         JdbcMutationExecutor mutations =
                 Proxies.of(JdbcMutationExecutor.class, services.getJdbcMutationExecutor(), this::aroundStatement);
@@ -112,7 +145,11 @@ public final class ServiceDecorators {
                     if (listener == null) {
                         break;
                     }
-                    return Proxies.proceed(invocation, listener.beforeStatement(context, statement));
+                    Object result = Proxies.proceed(invocation, listener.beforeStatement(context, statement));
+                    if (result instanceof ScrollableResults || result instanceof Stream) {
+                        listener.onCursorOpened(context, statement);
+                    }
+                    return result;
                 }
             }
         }

@@ -3,6 +3,10 @@ package io.concordcache.hibernate.compat;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Objects;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.EntityKey;
+import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.AbstractEvent;
 import org.jspecify.annotations.Nullable;
@@ -28,5 +32,38 @@ public final class SessionInternals {
                 return !statement.execute("select 1");
             }
         }
+    }
+
+    /** Returns whether the session reads {@code @Temporal} and {@code @Audited} data as of another time. */
+    public static boolean readsHistory(SharedSessionContractImplementor session) {
+        return Coupling.TEMPORAL_IDENTIFIER.exists()
+                && Coupling.TEMPORAL_IDENTIFIER.getOrNull(session.getLoadQueryInfluencers()) != null;
+    }
+
+    /** Returns whether the session reads and writes times differently from the others of its factory. */
+    public static boolean hasOwnTimeZone(SharedSessionContractImplementor session) {
+        return !Objects.equals(
+                session.getJdbcTimeZone(),
+                session.getFactory().getSessionFactoryOptions().getJdbcTimeZone());
+    }
+
+    /** Applies the read-only option of one load, if it has one, as a query does. Returns what restores the session's default. */
+    static Runnable applyReadOnly(SharedSessionContractImplementor session, @Nullable Boolean option) {
+        PersistenceContext entities = session.getPersistenceContextInternal();
+        if (option == null || option == entities.isDefaultReadOnly()) {
+            return () -> {};
+        }
+        entities.setDefaultReadOnly(option);
+        return () -> entities.setDefaultReadOnly(!option);
+    }
+
+    /** Returns whether the session has removed an entity, which it need not have loaded. */
+    public static boolean isRemoved(SharedSessionContractImplementor session, EntityKey key) {
+        PersistenceContext entities = session.getPersistenceContextInternal();
+        Object entity = entities.getEntity(key);
+        EntityEntry entry = entity == null ? null : entities.getEntry(entity);
+        return entry == null
+                ? entities.containsDeletedUnloadedEntityKey(key)
+                : entry.getStatus().isDeletedOrGone();
     }
 }

@@ -14,4 +14,7 @@ public interface StatementListener {
 
     /** Precedes a load, or an HQL, criteria or native statement. */
     Runnable beforeStatement(ExecutionContext execution, JdbcOperationQuery statement);
+
+    /** Follows a query whose rows Hibernate will read later. */
+    void onCursorOpened(ExecutionContext execution, JdbcOperationQuery query);
 }

@@ -2,29 +2,44 @@ package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Asks the database once for its identity and schema. If that is not possible at startup, later uses of the cache trigger it in the background, so that no
- * session waits for a second connection. Thread-safe.
+ * Asks the database for its identity and schema. If that is not possible at startup, later uses of the cache trigger it in the background, so that no
+ * session waits for a second connection. Tables that are created later are read when a session writes. Thread-safe.
  */
 public final class DatabaseProbe {
     private static final Logger LOG = Log.of(DatabaseProbe.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long START_MILLIS = 10_000;
+
+    /** Looking for unknown tables takes at most one part in this many of the time. */
+    private static final long PAUSE_FACTOR = 1_000;
+
     private static final String SETTING = RegionSettings.PREFIX + "database";
 
     private final SessionFactoryImplementor factory;
     private final CacheMapping mapping;
     private final boolean isAmbiguous;
+    /** The unknown tables that a write has looked for. */
+    private final Set<String> sought = ConcurrentHashMap.newKeySet();
+
     private final AtomicBoolean isRunning = new AtomicBoolean();
     private volatile long nextAttemptNanos = System.nanoTime();
     private volatile boolean hasWarned;
@@ -75,6 +90,64 @@ public final class DatabaseProbe {
         return schema;
     }
 
+    private DatabaseSchema emptySchema() {
+        return new DatabaseSchema(
+                List.of(),
+                Map.of(),
+                mapping.tables().stream()
+                        .map(table -> SqlNames.normalize(table.getTableName().getText()))
+                        .collect(Collectors.toSet()));
+    }
+
+    /** Makes the next write read the tables again, because Hibernate has created or altered them. */
+    public synchronized void forgetTables() {
+        DatabaseSchema known = schema;
+        if (known != null) {
+            schema =
+                    new DatabaseSchema(known.cascades(), Map.of(), emptySchema().unknownTables());
+            sought.clear();
+            nextAttemptNanos = System.nanoTime();
+        }
+    }
+
+    /**
+     * Looks for the unknown tables on the session's own connection, before it writes a table. That happens for the first write of each such table, and
+     * otherwise at intervals, because some never appear in the metadata.
+     */
+    public void beforeWrite(String table, SharedSessionContractImplementor session) {
+        DatabaseSchema known = schema;
+        if (known == null || known.unknownTables().isEmpty()) {
+            return;
+        }
+        long began = System.nanoTime();
+        boolean isDue = began - nextAttemptNanos >= 0;
+        if (!isDue && (!known.unknownTables().contains(table) || sought.contains(table))) {
+            return;
+        }
+        nextAttemptNanos = began + RETRY_NANOS;
+        try {
+            Connection connection =
+                    session.getJdbcCoordinator().getLogicalConnection().getPhysicalConnection();
+            DatabaseSchema found = isDue ? known : SchemaReader.read(connection, mapping, known, Set.of(table));
+            if (isDue || !found.unknownTables().contains(table)) {
+                update(known, SchemaReader.read(connection, mapping, found, found.unknownTables()));
+            }
+        } catch (SQLException e) {
+            LOG.debug("Cannot read the metadata of the tables {}", known.unknownTables(), e);
+        }
+        if (known.unknownTables().contains(table)) {
+            sought.add(table);
+        }
+        nextAttemptNanos = began + Math.max(RETRY_NANOS, (System.nanoTime() - began) * PAUSE_FACTOR);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a compare-and-set
+    private synchronized void update(DatabaseSchema before, DatabaseSchema after) {
+        if (schema == before && !after.unknownTables().equals(before.unknownTables())) {
+            schema = after;
+        }
+    }
+
     /** Returns the thread, or null if no attempt is due. */
     private @Nullable Thread probeInBackground() {
         if (schema == null && System.nanoTime() - nextAttemptNanos >= 0 && isRunning.compareAndSet(false, true)) {
@@ -91,7 +164,8 @@ public final class DatabaseProbe {
                 if (identity == null && !isAmbiguous) {
                     identity = DatabaseIdentity.of(connection);
                 }
-                return SchemaReader.read(connection, mapping);
+                DatabaseSchema empty = emptySchema();
+                return SchemaReader.read(connection, mapping, empty, empty.unknownTables());
             });
         } catch (SQLException | RuntimeException | AbstractMethodError e) { // old drivers lack getSchema
             if (!hasWarned) {

@@ -29,6 +29,7 @@ final class SchemaReader {
 
     private final DatabaseMetaData database;
     private final Set<TableName> visited = new HashSet<>();
+    private final Map<@Nullable String, Set<String>> tablesByCatalog = new HashMap<>();
     private final Set<Cascade> cascades = new LinkedHashSet<>();
     private final Map<String, ColumnType> columns = new HashMap<>();
 
@@ -36,21 +37,30 @@ final class SchemaReader {
         this.database = database;
     }
 
-    static DatabaseSchema read(Connection connection, CacheMapping mapping) throws SQLException {
+    /** Adds what the database reports about some of the unknown tables. */
+    static DatabaseSchema read(Connection connection, CacheMapping mapping, DatabaseSchema known, Set<String> wanted)
+            throws SQLException {
         SchemaReader reader = new SchemaReader(connection.getMetaData());
         String catalog = connection.getCatalog();
+        Set<String> unknown = new HashSet<>(known.unknownTables());
         for (QualifiedTableName mapped : mapping.tables()) {
+            String name = SqlNames.normalize(mapped.getTableName().getText());
+            if (!wanted.contains(name)) {
+                continue;
+            }
             // An unqualified table may be in any schema of the search path, or in that of each tenant.
             TableName table = new TableName(
                     mapped.getCatalogName() == null ? catalog : reader.storedName(mapped.getCatalogName()),
                     mapped.getSchemaName() == null ? null : reader.storedName(mapped.getSchemaName()),
                     reader.storedName(mapped.getTableName()));
-            reader.readCascadesInto(table);
-            if (!mapping.graph().dependenciesOn(SqlNames.normalize(table.name)).isEmpty()) {
-                reader.readColumns(table);
+            if (mapping.graph().dependenciesOn(name).isEmpty() ? reader.exists(table) : reader.readColumns(table)) {
+                unknown.remove(name);
+                reader.readCascadesInto(table);
             }
         }
-        return new DatabaseSchema(List.copyOf(reader.cascades), reader.columns);
+        reader.cascades.addAll(known.cascades());
+        known.columns().forEach(reader.columns::putIfAbsent);
+        return new DatabaseSchema(List.copyOf(reader.cascades), reader.columns, unknown);
     }
 
     private String storedName(Identifier name) throws SQLException {
@@ -107,9 +117,26 @@ final class SchemaReader {
         return rule != DatabaseMetaData.importedKeyNoAction && rule != DatabaseMetaData.importedKeyRestrict;
     }
 
-    private void readColumns(TableName table) throws SQLException {
+    private boolean exists(TableName table) throws SQLException {
+        Set<String> names = tablesByCatalog.get(table.catalog);
+        if (names == null) {
+            names = new HashSet<>();
+            try (ResultSet found = database.getTables(table.catalog, null, "%", null)) {
+                while (found.next()) {
+                    names.add(SqlNames.normalize(found.getString("TABLE_NAME")));
+                }
+            }
+            tablesByCatalog.put(table.catalog, names);
+        }
+        return names.contains(SqlNames.normalize(table.name));
+    }
+
+    /** Returns whether the table exists. */
+    private boolean readColumns(TableName table) throws SQLException {
+        boolean exists = false;
         try (ResultSet found = database.getColumns(table.catalog, table.schema, table.name, "%")) {
             while (found.next()) {
+                exists = true;
                 columns.merge(
                         SqlNames.normalize(found.getString("TABLE_NAME")) + "."
                                 + SqlNames.normalize(found.getString("COLUMN_NAME")),
@@ -118,5 +145,6 @@ final class SchemaReader {
                         (one, other) -> one.equals(other) ? one : ColumnType.UNKNOWN);
             }
         }
+        return exists;
     }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.compat.ModelInternals;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
@@ -7,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.query.NamedNativeQueryDefinition;
+import org.hibernate.mapping.BasicValue;
 import org.hibernate.mapping.Collection;
 import org.hibernate.mapping.Column;
 import org.hibernate.mapping.Component;
@@ -20,6 +22,7 @@ import org.hibernate.mapping.SoftDeletable;
 import org.hibernate.mapping.Table;
 import org.hibernate.mapping.ToOne;
 import org.hibernate.mapping.Value;
+import org.hibernate.type.SpecialOneToOneType;
 import org.jspecify.annotations.Nullable;
 
 /** Reads tables, columns and SQL fragments from Hibernate's boot model. Names are {@linkplain SqlNames normalized}. */
@@ -34,7 +37,8 @@ final class Bindings {
     }
 
     static String name(Table table) {
-        return SqlNames.normalize(table.getName());
+        // A collection's subselect has no name in hbm.xml.
+        return SqlNames.normalize(Objects.requireNonNullElse(table.getName(), "(subselect)"));
     }
 
     /** Returns the tables of an entity with its superclasses and subclasses. */
@@ -69,6 +73,21 @@ final class Bindings {
                 : Stream.of(value);
     }
 
+    /** Returns the parts of a value's cached state, in which an entity is its identifier. */
+    static Stream<BasicValue> basicValues(Metadata metadata, Value value) {
+        return basicValues(metadata, value, new HashSet<>());
+    }
+
+    private static Stream<BasicValue> basicValues(Metadata metadata, Value value, Set<String> visited) {
+        return leaves(value).flatMap(leaf -> {
+            PersistentClass target = target(metadata, leaf);
+            if (target != null && visited.add(target.getEntityName())) {
+                return basicValues(metadata, target.getIdentifier(), visited);
+            }
+            return leaf instanceof BasicValue basic ? Stream.of(basic) : Stream.empty();
+        });
+    }
+
     /** Returns the names of the columns, and the words of the formulas. */
     static Set<String> columns(Stream<Value> values) {
         return values.flatMap(value -> value.getSelectables().stream())
@@ -86,7 +105,10 @@ final class Bindings {
 
     /** Returns the SQL that hides rows of an entity; empty if there is none. */
     static String restrictions(PersistentClass entity) {
-        return join(Stream.of(entity.getWhere(), softDeleteColumn(entity.getRootClass())));
+        return join(Stream.of(
+                entity.getWhere(),
+                softDeleteColumn(entity.getRootClass()),
+                ModelInternals.endOfValidityColumn(entity.getRootClass())));
     }
 
     static String restrictions(Collection collection) {
@@ -112,6 +134,11 @@ final class Bindings {
     private static @Nullable String softDeleteColumn(SoftDeletable owner) {
         Column column = owner.getSoftDeleteColumn();
         return column == null ? null : column.getName();
+    }
+
+    /** Returns true for a one-to-one with a formula, whose target Hibernate caches. */
+    static boolean isOneToOneWithState(Value value) {
+        return value.getType() instanceof SpecialOneToOneType;
     }
 
     /** Returns the entity that a value refers to, or null if it is no association. */

@@ -34,6 +34,7 @@ public final class CacheMapping {
     private final Map<Role, String> signatures = new HashMap<>();
     private final Map<String, EntityColumns> entities = new HashMap<>();
     private final Map<String, Set<String>> collectionColumns = new HashMap<>();
+    private final Set<String> fullyUpdated = new HashSet<>();
     private final Set<Role> perTenant = new HashSet<>();
     private final Map<String, String> customLoaders = new HashMap<>();
     private final String querySignature;
@@ -47,6 +48,7 @@ public final class CacheMapping {
      * @param ofAttributes the columns of each attribute, in the order of the entity's state
      * @param inserted the columns that an insert writes
      * @param generated the columns that any update may change
+     * @param afterInsert takes an array of the identifier and the state
      */
     public record EntityColumns(
             List<Set<String>> ofAttributes,
@@ -84,6 +86,9 @@ public final class CacheMapping {
             }
         }
         metadata.getEntityBindings().forEach(each -> entities.put(each.getEntityName(), columns(metadata, each)));
+        metadata.getEntityBindings().stream()
+                .filter(WrittenStateCheck::updatesAllColumns)
+                .forEach(each -> fullyUpdated.add(each.getEntityName()));
         querySignature = UUID.nameUUIDFromBytes(signatures.values().stream()
                         .sorted()
                         .collect(Collectors.joining())
@@ -174,6 +179,11 @@ public final class CacheMapping {
     /** Returns the SQL of the role's custom loader, or null if Hibernate generates it. */
     public @Nullable String loaderSql(Role role) {
         return customLoaders.get(role.name());
+    }
+
+    /** Returns whether each update of a concrete entity class writes its whole state. */
+    public boolean updatesAllColumns(String entityName) {
+        return fullyUpdated.contains(entityName);
     }
 
     public EntityColumns entity(String entityName) {

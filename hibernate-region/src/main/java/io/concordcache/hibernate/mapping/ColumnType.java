@@ -1,13 +1,20 @@
 package io.concordcache.hibernate.mapping;
 
 import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URL;
 import java.sql.Types;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.Year;
+import java.time.ZoneId;
 import java.time.temporal.ChronoField;
 import java.time.temporal.Temporal;
+import java.util.Currency;
+import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 
 /**
@@ -17,20 +24,33 @@ import java.util.UUID;
  * @param scale the number of fractional digits
  */
 public record ColumnType(int code, int size, int scale) {
-    public static final ColumnType UNKNOWN = new ColumnType(Types.OTHER, 0, 0);
+    public static final ColumnType UNKNOWN = new ColumnType(Types.NULL, 0, 0);
 
     private static final int NANO_DIGITS = 9;
+    private static final int FLOAT_BITS = 24;
+    private static final int DOUBLE_BITS = 53;
+    private static final int DOUBLE_DIGITS = 15;
+
+    /** The types that Hibernate stores as a whole number. */
+    private static final List<Class<?>> INTEGERS = List.of(
+            Long.class,
+            Integer.class,
+            Short.class,
+            Byte.class,
+            BigInteger.class,
+            Boolean.class,
+            Enum.class,
+            Year.class);
+
+    /** The types that Hibernate stores as a name. */
+    private static final List<Class<?>> NAMES =
+            List.of(UUID.class, Locale.class, Currency.class, ZoneId.class, URL.class, Class.class);
 
     /** Returns whether the column certainly returns this value unchanged: not rounded, padded or in another time zone. */
     boolean preserves(Object value) {
         return switch (code) {
             case Types.NUMERIC, Types.DECIMAL ->
-                value instanceof BigDecimal decimal
-                        ? decimal.scale() == scale
-                        : value instanceof Long
-                                || value instanceof Integer
-                                || value instanceof Boolean
-                                || value instanceof Enum;
+                value instanceof BigDecimal decimal ? decimal.scale() == scale : isOneOf(INTEGERS, value);
             case Types.TIMESTAMP, Types.TIMESTAMP_WITH_TIMEZONE, Types.TIME ->
                 (value instanceof Instant || value instanceof LocalDateTime || value instanceof LocalTime)
                         && BigDecimal.valueOf(((Temporal) value).get(ChronoField.NANO_OF_SECOND), NANO_DIGITS)
@@ -38,17 +58,44 @@ public record ColumnType(int code, int size, int scale) {
                                         .scale()
                                 <= scale;
             case Types.DATE -> value instanceof LocalDate;
-            case Types.CHAR, Types.NCHAR -> !(value instanceof String text) || text.length() == size;
-            case Types.ARRAY, Types.STRUCT, Types.SQLXML -> false;
-            case Types.BINARY -> !(value instanceof byte[] bytes) || bytes.length == size;
-            case Types.REAL -> value instanceof Float;
-            case Types.OTHER ->
-                value instanceof UUID
-                        || value instanceof Enum
-                        || value instanceof Long
-                        || value instanceof Integer
-                        || value instanceof Boolean;
-            default -> !(value instanceof BigDecimal);
+            case Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT -> isOneOf(INTEGERS, value);
+            case Types.BOOLEAN, Types.BIT -> value instanceof Boolean;
+            case Types.CHAR, Types.NCHAR ->
+                value instanceof Enum
+                        || value instanceof Boolean
+                        || (preservesText(value) && value.toString().length() == size);
+            case Types.VARCHAR, Types.NVARCHAR, Types.LONGVARCHAR, Types.LONGNVARCHAR, Types.CLOB, Types.NCLOB ->
+                preservesText(value instanceof char[] text ? new String(text) : value);
+            case Types.BINARY -> value instanceof UUID || (value instanceof byte[] bytes && bytes.length == size);
+            case Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB -> value instanceof UUID || value instanceof byte[];
+            case Types.REAL, Types.FLOAT, Types.DOUBLE -> preservesFloatingPoint(value);
+            case Types.OTHER -> value instanceof UUID || value instanceof Enum;
+            default -> false;
         };
+    }
+
+    /** Databases cut off surplus spaces, and drivers replace unpaired surrogates. */
+    private boolean preservesText(Object value) {
+        if (!(value instanceof String || value instanceof Character)) {
+            return isOneOf(INTEGERS, value) || isOneOf(NAMES, value);
+        }
+        String text = value.toString();
+        return (size <= 0 || text.length() <= size)
+                && text.codePoints()
+                        .noneMatch(each -> each >= Character.MIN_SURROGATE && each <= Character.MAX_SURROGATE);
+    }
+
+    /** Some databases have no negative zero. MySQL rounds to a declared scale. */
+    private boolean preservesFloatingPoint(Object value) {
+        boolean isDouble = code == Types.DOUBLE
+                ? scale == 0 || scale >= DOUBLE_DIGITS
+                : code == Types.FLOAT && size >= DOUBLE_BITS;
+        boolean isFloat = isDouble || code == Types.REAL || (code == Types.FLOAT && size >= FLOAT_BITS);
+        return (value instanceof Double && isDouble && !value.equals(-0.0))
+                || (value instanceof Float && isFloat && !value.equals(-0.0f));
+    }
+
+    private static boolean isOneOf(List<Class<?>> types, Object value) {
+        return types.stream().anyMatch(type -> type.isInstance(value));
     }
 }

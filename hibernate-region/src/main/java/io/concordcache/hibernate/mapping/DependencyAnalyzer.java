@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -106,6 +107,7 @@ final class DependencyAnalyzer {
                 Bindings.expressions(Bindings.values(collection)),
                 Bindings.restrictions(collection),
                 Bindings.ordering(collection),
+                Objects.toString(collection.getCollectionTable().getSubselect(), ""),
                 Bindings.loader(metadata, collection.getLoaderName()));
         addSubqueries(role, sql, collection.getSynchronizedTables());
         Set<String> criteria = new HashSet<>(SqlNames.words(sql));

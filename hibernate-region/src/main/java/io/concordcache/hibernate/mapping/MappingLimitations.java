@@ -3,9 +3,15 @@ package io.concordcache.hibernate.mapping;
 import java.math.BigDecimal;
 import java.sql.Blob;
 import java.sql.Clob;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.ZonedDateTime;
+import java.util.Calendar;
 import java.util.Collections;
+import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -21,19 +27,27 @@ import org.hibernate.mapping.Collection;
 import org.hibernate.mapping.Column;
 import org.hibernate.mapping.Component;
 import org.hibernate.mapping.ManyToOne;
-import org.hibernate.mapping.OneToOne;
 import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Property;
 import org.hibernate.mapping.RootClass;
 import org.hibernate.mapping.ToOne;
 import org.hibernate.mapping.Value;
+import org.hibernate.type.CustomType;
 
 /** Finds the mappings that Hibernate gets wrong with any cache. Each causes a warning, and bypasses the cache if that helps. Immutable. */
 public final class MappingLimitations {
     private static final Pattern IGNORES_CASE = Pattern.compile("(?i)ignorecase|citext|_ci\\b");
     private static final Pattern RESPECTS_CASE = Pattern.compile("(?i)_bin|_cs|binary");
 
+    /** The types that have several values for one in the database. */
+    private static final List<Class<?>> AMBIGUOUS =
+            List.of(BigDecimal.class, Calendar.class, ZonedDateTime.class, OffsetDateTime.class, OffsetTime.class);
+
+    private static final List<Class<?>> MUTABLE = List.of(Date.class, Calendar.class, Iterable.class, Map.class);
+
     private final Set<Role> cached;
+    private final Set<Role> withTimes = new HashSet<>();
+    private final Set<Role> withSharedMutableState = new HashSet<>();
     private final boolean ignoresCaseByDefault;
     private final Set<Role> ambiguousKeys = new HashSet<>();
     private final Set<String> warnings = new TreeSet<>();
@@ -46,14 +60,27 @@ public final class MappingLimitations {
         ignoresCaseByDefault = dialect instanceof MySQLDialect || dialect instanceof SQLServerDialect;
         metadata.getCollectionBindings()
                 .forEach(each -> checkKey(
+                        metadata,
                         new Role(Role.Kind.COLLECTION, each.getRole()),
                         Stream.of(each.getOwner().getIdentifier())));
+        metadata.getCollectionBindings()
+                .forEach(each ->
+                        checkState(metadata, new Role(Role.Kind.COLLECTION, each.getRole()), Bindings.values(each)));
         warnings.addAll(VolatileSqlCheck.warnings(metadata, cached));
         metadata.getCollectionBindings().stream().filter(Collection::isArray).forEach(this::checkArray);
         Bindings.roots(metadata).forEach(root -> {
-            boolean isCached = cached.contains(new Role(Role.Kind.ENTITY, root.getEntityName()));
-            checkKey(new Role(Role.Kind.ENTITY, root.getEntityName()), Stream.of(root.getIdentifier()));
+            Role role = new Role(Role.Kind.ENTITY, root.getEntityName());
+            boolean isCached = cached.contains(role);
+            checkState(metadata, role, Bindings.values(root));
+            checkState(
+                    metadata,
+                    new Role(Role.Kind.NATURAL_ID, root.getEntityName()),
+                    root.getProperties().stream()
+                            .filter(Property::isNaturalIdentifier)
+                            .map(Property::getValue));
+            checkKey(metadata, role, Stream.of(root.getIdentifier()));
             checkKey(
+                    metadata,
                     new Role(Role.Kind.NATURAL_ID, root.getEntityName()),
                     root.getProperties().stream()
                             .filter(Property::isNaturalIdentifier)
@@ -64,6 +91,10 @@ public final class MappingLimitations {
                     checkQueryResults(name, property.getValue(), root, metadata);
                 }
                 if (isCached) {
+                    String problem = HitPathCheck.problemOf(property, root, metadata);
+                    if (problem != null && bypassedRoles.add(role)) {
+                        warnings.add("The entity of " + name + " is read from the database, because " + problem);
+                    }
                     Bindings.leaves(property.getValue())
                             .forEach(value -> checkAttribute(name, value, metadata, options));
                 }
@@ -107,16 +138,32 @@ public final class MappingLimitations {
                 && metadata.getFilterDefinitions().values().stream().anyMatch(FilterDefinition::isAppliedToLoadByKey);
     }
 
-    private void checkKey(Role role, Stream<Value> parts) {
+    private void checkState(Metadata metadata, Role role, Stream<Value> values) {
+        if (!cached.contains(role)) {
+            return;
+        }
+        values.flatMap(value -> Bindings.basicValues(metadata, value)).forEach(value -> {
+            if (value.resolve().getJdbcType().isTemporal() || value.getType() instanceof CustomType) {
+                withTimes.add(role);
+            }
+            if (!value.getType().isMutable()
+                    && (value.getType().getReturnedClass().isArray()
+                            || MUTABLE.stream().anyMatch(type -> hasType(value, type)))) {
+                withSharedMutableState.add(role);
+            }
+        });
+    }
+
+    private void checkKey(Metadata metadata, Role role, Stream<Value> parts) {
         if (cached.contains(role)
-                && parts.flatMap(Bindings::leaves)
-                        .anyMatch(part -> hasType(part, BigDecimal.class)
+                && parts.flatMap(part -> Bindings.basicValues(metadata, part))
+                        .anyMatch(part -> AMBIGUOUS.stream().anyMatch(type -> hasType(part, type))
                                 || (hasType(part, String.class) && ignoresCase(part)))) {
             ambiguousKeys.add(role);
             warnings.add(
                     "The " + (role.kind() == Role.Kind.NATURAL_ID ? "natural id" : "identifier") + " of " + role.name()
-                            + " may have values that differ in Java but not in the database, by case or scale,"
-                            + " so each change clears its region. To avoid that, use an integer or UUID, or declare a case-sensitive collation with @Collate");
+                            + " may have values that differ in Java but not in the database, by case, scale or time zone,"
+                            + " so each change clears its region. To avoid that, use an integer, UUID or Instant, or declare a case-sensitive collation with @Collate");
         }
     }
 
@@ -133,28 +180,34 @@ public final class MappingLimitations {
         if (hasType(value, Clob.class) || hasType(value, Blob.class)) {
             warnings.add(
                     name
-                            + " is a LOB locator, which Hibernate refuses to cache. Use String or byte[], or do not cache the entity");
+                            + " is a LOB locator, which Hibernate cannot cache, so rows that have one are read from the database. Use String or byte[]");
         }
-        PersistentClass target = Bindings.target(metadata, value);
-        if (target != null
-                && (options.getDefaultBatchFetchSize() > 1 || target.getBatchSize() > 1)
-                && mayLackItsTarget(value, target)) {
+        if (value instanceof ManyToOne key
+                && key.isLazy()
+                && !key.isReferenceToPrimaryKey()
+                && key.getNotFoundAction() == null) {
             warnings.add(
                     name
-                            + " may refer to a hidden or absent row. With batch fetching, Hibernate then gives a cached entity a broken proxy instead of null. Disable batch fetching, or do not cache the entity");
+                            + " is lazy and refers to a unique key. Hibernate may load it at once on a miss, but leaves a proxy on a hit. Map it as eager if you rely on the former");
         }
-    }
-
-    private static boolean mayLackItsTarget(Value value, PersistentClass target) {
-        if (value instanceof OneToOne inverse && !inverse.isConstrained()) {
-            return inverse.getMappedByProperty() == null
-                    || target.getPropertyClosure().stream()
-                            .anyMatch(each -> each.getName().equals(inverse.getMappedByProperty())
-                                    && target.getIdentifier().getSelectables().containsAll(each.getSelectables()));
+        PersistentClass target = Bindings.target(metadata, value);
+        if (target == null
+                || Math.max(options.getDefaultBatchFetchSize(), target.getBatchSize()) <= 1
+                || !(value instanceof ToOne reference)
+                || reference.isLazy()) {
+            return;
         }
-        return value instanceof ToOne reference
-                && !reference.isLazy()
-                && !Bindings.restrictions(target).isEmpty();
+        if (reference instanceof ManyToOne key
+                && key.getNotFoundAction() == null
+                && !Bindings.restrictions(target).isEmpty()) {
+            warnings.add(
+                    name
+                            + " may refer to a hidden row. With batch fetching, Hibernate then gives a cached entity a broken proxy. Add @NotFound, disable batch fetching, or do not cache the entity");
+        } else if (target.hasSubclasses() && target.isLazy() && !target.isConcreteProxy()) {
+            warnings.add(
+                    name
+                            + " is eager, but with batch fetching Hibernate gives a cached entity a proxy, which is no instance of the target's subclass. Use @ConcreteProxy or Hibernate.unproxy");
+        }
     }
 
     private static boolean hasType(Value value, Class<?> type) {
@@ -176,6 +229,16 @@ public final class MappingLimitations {
     /** Returns whether several keys may denote one row. */
     public boolean hasAmbiguousKeys(Role role) {
         return ambiguousKeys.contains(role);
+    }
+
+    /** Returns whether the role's state may depend on the JDBC time zone. */
+    public boolean hasTimes(Role role) {
+        return withTimes.contains(role);
+    }
+
+    /** Returns whether Hibernate hands a mutable object to the application without copying it, because the mapping calls it immutable. */
+    public boolean hasSharedMutableState(Role role) {
+        return !withSharedMutableState.isEmpty() && withSharedMutableState.contains(role);
     }
 
     boolean isBypassed(Role role) {

@@ -2,22 +2,31 @@ package io.concordcache.hibernate.mapping;
 
 import io.concordcache.hibernate.compat.ModelInternals;
 import io.concordcache.hibernate.compat.MutationType;
+import java.math.BigDecimal;
+import java.time.temporal.Temporal;
+import java.util.Calendar;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
+import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.mapping.BasicValue;
+import org.hibernate.mapping.Collection;
 import org.hibernate.mapping.Component;
+import org.hibernate.mapping.JoinedSubclass;
 import org.hibernate.mapping.OneToOne;
 import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Property;
 import org.hibernate.mapping.Table;
+import org.hibernate.mapping.ToOne;
 import org.hibernate.mapping.Value;
 import org.hibernate.type.BasicType;
 import org.hibernate.type.CustomType;
 import org.hibernate.type.descriptor.converter.spi.JpaAttributeConverter;
+import org.hibernate.type.descriptor.jdbc.AggregateJdbcType;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a load would return exactly the state that a session wrote. Only then may the writer cache it. */
@@ -42,16 +51,76 @@ public interface WrittenStateCheck {
                     PersistentClass target = Bindings.target(metadata, value);
                     return target != null && !Bindings.restrictions(target).isEmpty();
                 });
-        return hasCustomSql
-                        || mayHideATarget
-                        || !Objects.toString(entity.getWhere(), "").isBlank()
-                ? (state, columns) -> false
-                : ofAll(entity.getPropertyClosure(), entity, type);
+        if (hasCustomSql
+                || mayHideATarget
+                || !Objects.toString(entity.getWhere(), "").isBlank()
+                || mayChangeItsClass(entity)
+                || (type == MutationType.UPDATE && mayMissAnotherUpdate(entity))) {
+            return (state, columns) -> false;
+        }
+        WrittenStateCheck attributes = ofAll(entity.getPropertyClosure(), entity, type);
+        return type == MutationType.INSERT
+                ? allOf(List.of(ofIdentifier(entity.getIdentifier(), entity), attributes))
+                : attributes;
+    }
+
+    static boolean updatesAllColumns(PersistentClass entity) {
+        return !writesOnlyChanges(entity)
+                && entity.getPropertyClosure().stream().allMatch(WrittenStateCheck::isAlwaysUpdated);
+    }
+
+    private static boolean isAlwaysUpdated(Property property) {
+        return property.isSynthetic()
+                || property.getValue().getSelectables().isEmpty()
+                || (ModelInternals.isUpdatable(property)
+                        && (!(property.getValue() instanceof Component component)
+                                || component.getProperties().stream().allMatch(WrittenStateCheck::isAlwaysUpdated)));
+    }
+
+    /** Hibernate skips the tables in which nothing has changed. */
+    private static boolean writesOnlyChanges(PersistentClass entity) {
+        return entity.useDynamicUpdate() || entity instanceof JoinedSubclass || entity.getJoinClosureSpan() > 0;
+    }
+
+    /** Returns whether another transaction can change a column unnoticed, which this one's update then skips. */
+    private static boolean mayMissAnotherUpdate(PersistentClass entity) {
+        return writesOnlyChanges(entity)
+                && (!entity.isVersioned()
+                        || entity.getPropertyClosure().stream()
+                                .anyMatch(each -> !each.isOptimisticLocked()
+                                        && !each.isSynthetic()
+                                        && !each.getValue().getSelectables().isEmpty()));
+    }
+
+    /** Returns whether other columns, or the application, decide on the discriminator. */
+    private static boolean mayChangeItsClass(PersistentClass entity) {
+        return entity.getDiscriminator() != null
+                && (entity.getDiscriminator().hasFormula() || !entity.isDiscriminatorInsertable());
+    }
+
+    /** A row whose identifier the database rounds is not found by the written one. */
+    private static WrittenStateCheck ofIdentifier(Value id, PersistentClass entity) {
+        if (id instanceof Component component && component.getTypeName() == null) {
+            return allOf(component.getProperties().stream()
+                    .map(each -> ofIdentifier(each.getValue(), entity))
+                    .toList());
+        }
+        if (!(id instanceof BasicValue) || id.hasFormula()) {
+            return (state, columns) -> true;
+        }
+        String name = columnName(id, entity);
+        return (state, columns) -> !(state instanceof Temporal
+                        || state instanceof Date
+                        || state instanceof Calendar
+                        || state instanceof BigDecimal)
+                || columns.getOrDefault(name, ColumnType.UNKNOWN).preserves(state);
     }
 
     private static WrittenStateCheck ofAll(List<Property> properties, PersistentClass entity, MutationType type) {
-        List<WrittenStateCheck> checks =
-                properties.stream().map(each -> of(each, entity, type)).toList();
+        return allOf(properties.stream().map(each -> of(each, entity, type)).toList());
+    }
+
+    private static WrittenStateCheck allOf(List<WrittenStateCheck> checks) {
         return (state, columns) -> (state == null ? new Object[checks.size()] : state) instanceof Object[] values
                 && values.length == checks.size()
                 && IntStream.range(0, values.length).allMatch(i -> checks.get(i).isExact(values[i], columns));
@@ -59,16 +128,21 @@ public interface WrittenStateCheck {
 
     private static WrittenStateCheck of(Property property, PersistentClass entity, MutationType type) {
         Value value = property.getValue();
-        if (property.isBackRef()
-                || value instanceof OneToOne
-                || value.getSelectables().isEmpty()) {
-            return (state, columns) -> true;
-        }
-        if (value instanceof Component component) {
+        if (value instanceof Component component && !property.isBackRef()) {
             WrittenStateCheck attributes = ofAll(component.getProperties(), entity, type);
-            // An embeddable without any value is loaded as null.
+            boolean hasCollection = Bindings.leaves(component).anyMatch(Collection.class::isInstance);
+            // An embeddable without any value is loaded as null, and one with a collection never is.
             return (state, columns) -> attributes.isExact(state, columns)
-                    && !(state instanceof Object[] values && Stream.of(values).allMatch(Objects::isNull));
+                    && (state instanceof Object[] values
+                            ? !Stream.of(values).allMatch(Objects::isNull)
+                            : !hasCollection);
+        }
+        if (value instanceof OneToOne) {
+            boolean hasState = Bindings.isOneToOneWithState(value);
+            return (state, columns) -> !hasState;
+        }
+        if (property.isBackRef() || value.getSelectables().isEmpty()) {
+            return (state, columns) -> true;
         }
         boolean isConverted = value.getType() instanceof CustomType
                 || (value.getType() instanceof BasicType<?> basic
@@ -81,13 +155,39 @@ public interface WrittenStateCheck {
             return (state, columns) -> false;
         }
         boolean writesNulls = !entity.useDynamicInsert();
-        boolean isBasic = value instanceof BasicValue;
-        Table table = value.getTable().isAbstractUnionTable() ? entity.getTable() : value.getTable();
-        String name = Bindings.name(table) + "."
-                + SqlNames.normalize(value.getColumns().get(0).getName());
+        WrittenStateCheck present = value instanceof BasicValue basic ? ofBasic(basic, entity) : ofReference(value);
         return (state, columns) -> state == null
                 ? writesNulls
-                : !isBasic || columns.getOrDefault(name, ColumnType.UNKNOWN).preserves(state);
+                : LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(state) || present.isExact(state, columns);
+    }
+
+    /** The state has the target's identifier, but the row may have a unique key of it, which can be null. */
+    private static WrittenStateCheck ofReference(Value value) {
+        boolean mayWriteNull =
+                value instanceof ToOne reference && !reference.isReferenceToPrimaryKey() && value.isNullable();
+        return (state, columns) -> !mayWriteNull;
+    }
+
+    private static WrittenStateCheck ofBasic(BasicValue value, PersistentClass entity) {
+        BasicType<?> type = (BasicType<?>) value.getType();
+        boolean isBuiltIn = Stream.of(type.getJavaTypeDescriptor(), type.getJdbcType())
+                .allMatch(each -> each.getClass().getName().startsWith("org.hibernate."));
+        if (!isBuiltIn || type.getJdbcType() instanceof AggregateJdbcType) {
+            return (state, columns) -> false;
+        }
+        Class<?> declared = type.getReturnedClass();
+        boolean losesEmptyText = value.getMetadata().getDatabase().getDialect().isEmptyStringTreatedAsNull();
+        String name = columnName(value, entity);
+        return (state, columns) -> state != null
+                && declared.isInstance(state)
+                && !(losesEmptyText && state.equals(""))
+                && columns.getOrDefault(name, ColumnType.UNKNOWN).preserves(state);
+    }
+
+    private static String columnName(Value value, PersistentClass entity) {
+        Table table = value.getTable().isAbstractUnionTable() ? entity.getTable() : value.getTable();
+        return Bindings.name(table) + "."
+                + SqlNames.normalize(value.getColumns().get(0).getName());
     }
 
     /** Hibernate maintains generated values itself, and rejects changes of an immutable natural id. */

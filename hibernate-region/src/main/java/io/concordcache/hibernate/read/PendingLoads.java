@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.read;
 
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.compat.ModelInternals;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import java.util.ArrayList;
@@ -66,15 +67,10 @@ final class PendingLoads {
         CollectionPersister collection = key.collection();
         return collection != null
                         && session.getLoadQueryInfluencers().effectiveSubselectFetchEnabled(collection)
-                        && isKeyedByOwnerId(collection)
+                        && ModelInternals.isKeyedByOwnerId(collection)
                 ? context.getBatchFetchQueue()
                         .getSubselect(session.generateEntityKey(key.id(), collection.getOwnerEntityPersister()))
                 : null;
-    }
-
-    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
-    static boolean isKeyedByOwnerId(CollectionPersister collection) {
-        return collection.getCollectionType().useLHSPrimaryKey();
     }
 
     /** Returns 1 or less unless the key is queued for batch fetching. */

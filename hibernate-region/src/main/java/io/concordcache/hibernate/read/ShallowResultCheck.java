@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.read;
 
+import io.concordcache.hibernate.compat.ModelInternals;
 import io.concordcache.hibernate.compat.QueryInternals;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.transaction.SessionReads;
@@ -63,6 +64,9 @@ public final class ShallowResultCheck {
         if (items == null || items.size() < 2 || query == null) {
             return true;
         }
+        if (TransactionSync.of(session).origin().fetchesPartially()) {
+            return false; // a hit would have the whole collection
+        }
         JdbcValuesMetadata metadata = items.get(0) instanceof JdbcValuesMetadata columns ? columns : null;
         ReferenceWalk walk = ReferenceWalk.ofHit(session, context.keys());
         try {
@@ -101,7 +105,7 @@ public final class ShallowResultCheck {
                     && fetch.getFetchedMapping() instanceof PluralAttributeMapping plural
                     && plural.getCollectionDescriptor().useShallowQueryCacheLayout()) {
                 CollectionPersister collection = plural.getCollectionDescriptor();
-                addEach(null, collection, PendingLoads.isKeyedByOwnerId(collection) ? id : null, FetchTree.of(node));
+                addEach(null, collection, ModelInternals.isKeyedByOwnerId(collection) ? id : null, FetchTree.of(node));
                 return;
             }
             for (Fetch fetch : QueryInternals.fetchesOf(node)) {

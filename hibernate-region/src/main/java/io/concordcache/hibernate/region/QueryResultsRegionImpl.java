@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.region;
 
+import io.concordcache.hibernate.compat.GeneratedSelect;
+import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.transaction.SessionReads;
@@ -9,6 +11,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
+import java.util.TimeZone;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.hibernate.cache.spi.QueryResultsRegion;
@@ -32,13 +35,27 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         tag = new ValueTag(context, CacheMapping::querySignature);
     }
 
+    /** A query's key lacks the point in history at which its session reads. */
+    private boolean isUsableBy(SharedSessionContractImplementor session) {
+        SessionReads.Query query = TransactionSync.of(session).reads().query();
+        if (query != null && GeneratedSelect.selectsAggregate(query.statement())) {
+            context()
+                    .warnOnce(
+                            "Queries that select a JSON, XML or struct embeddable read the database, because Hibernate cannot read one from the query cache");
+            return false;
+        }
+        return tag.isAvailable() && isUsable() && !SessionInternals.readsHistory(session);
+    }
+
     private Bytes key(Object key, SharedSessionContractImplementor session) {
-        return context().keys().ofQuery(key, context().settings().namespace(), session);
+        TimeZone zone = session.getJdbcTimeZone();
+        String variant = SessionInternals.hasOwnTimeZone(session) ? "|" + (zone == null ? "" : zone.getID()) : "";
+        return context().keys().ofQuery(key, context().settings().namespace() + variant, session);
     }
 
     @Override
     public @Nullable Object getFromCache(Object key, SharedSessionContractImplementor session) {
-        if (!tag.isAvailable() || !isUsable()) {
+        if (!isUsableBy(session)) {
             counters().miss();
             return null;
         }
@@ -55,6 +72,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             counters().miss();
             return null;
         }
+        TransactionSync.of(session).origin().onCachedResult();
         if (query == null) {
             countHit(isLocal);
         } else {
@@ -73,9 +91,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         if (query != null && query.setOnEnd(null)) {
             counters().miss();
         }
-        if (!tag.isAvailable()
-                || !isUsable()
-                || TransactionSync.of(session).locks().hasPending()) {
+        if (!isUsableBy(session) || TransactionSync.of(session).locks().hasPending()) {
             return;
         }
         Bytes bytes = context().values().write(getName(), tag.get(), value);

@@ -32,4 +32,7 @@ public interface RegionContext {
     DatabaseProbe database();
 
     FreshnessGate freshness();
+
+    /** Logs a message once for the session factory. Its text must not depend on data. */
+    void warnOnce(String message);
 }

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.statement;
 
+import io.concordcache.hibernate.compat.GeneratedSelect;
 import io.concordcache.hibernate.compat.QueryInternals;
 import java.util.Objects;
 import java.util.Set;
@@ -12,9 +13,10 @@ import org.hibernate.sql.exec.spi.JdbcOperationQueryMutation;
 /** Classifies HQL, criteria and native statements, and tells which tables they may change. */
 final class BulkStatements {
     private static final Pattern TARGET = Pattern.compile(
-            "(?i)\\b(?:(?:insert|merge)\\s+into|delete\\s+from|(?<!\\b(?:for|key|do) )update)\\s+(?:only )?([^\\s(]+)");
+            "(?i)\\b(?:(?:insert|merge)\\s+into|delete\\s+from|(?<!\\b(?:for|key|do) )update)\\s+(?:only )?([^\\s();]+)");
     private static final Pattern NOISE = Pattern.compile("(?s)(?:/\\*.*?\\*/|--[^\\n]*|'[^']*'|\\s+)++");
     private static final Pattern SELECT = Pattern.compile("(?i)\\s*\\(*\\s*select\\b");
+    private static final Pattern EMBEDDED_WRITE = Pattern.compile("(?i)[(;\\[] ?(?:insert|update|delete|merge) ");
     private static final Pattern INSERT_OR_UPDATE = Pattern.compile("(?i)\\s*(?:insert\\s+into|update)\\b");
 
     private BulkStatements() {}
@@ -23,8 +25,14 @@ final class BulkStatements {
     static boolean isWrite(JdbcOperationQuery statement) {
         String sql = statement.getSqlString();
         return statement instanceof JdbcOperationQueryMutation
-                || (!SELECT.matcher(sql).lookingAt()
+                || ((!SELECT.matcher(sql).lookingAt() || mayEmbedAWrite(statement))
                         && TARGET.matcher(code(statement)).find());
+    }
+
+    /** As in {@code select * from final table (update ...)}. */
+    private static boolean mayEmbedAWrite(JdbcOperationQuery select) {
+        return !(QueryInternals.mappingProducer(select) instanceof GeneratedSelect)
+                && EMBEDDED_WRITE.matcher(code(select)).find();
     }
 
     /** Returns the SQL with single spaces, and without comments and string literals. */

@@ -1,9 +1,9 @@
 package io.concordcache.hibernate.statement;
 
 import io.concordcache.hibernate.access.DomainAccess;
+import io.concordcache.hibernate.compat.GeneratedSelect;
 import io.concordcache.hibernate.compat.Mutation;
 import io.concordcache.hibernate.compat.MutationType;
-import io.concordcache.hibernate.compat.QueryInternals;
 import io.concordcache.hibernate.compat.StatementListener;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.CacheMapping;
@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 public final class StatementInvalidator implements StatementListener {
     private final RegionContext context;
     private final Map<String, String> normalizedNames = new ConcurrentHashMap<>();
-    private final Map<String, List<Cascade>> cascades = new ConcurrentHashMap<>();
+    private final Map<String, Reach> cascades = new ConcurrentHashMap<>();
+
+    /** The cascades that start at one table in a schema. */
+    private record Reach(DatabaseSchema schema, List<Cascade> cascades) {}
 
     public StatementInvalidator(RegionContext context) {
         this.context = context;
@@ -47,6 +50,7 @@ public final class StatementInvalidator implements StatementListener {
                 EntityWrite write = instance != null && persister.isInstance(instance)
                         ? new EntityWrite(session, persister, type, instance)
                         : null;
+
                 Set<String> columns = write == null ? null : write.columns(context.mapping());
                 tables(mutation)
                         .forEach(table -> lock(
@@ -78,7 +82,7 @@ public final class StatementInvalidator implements StatementListener {
     public Runnable beforeStatement(ExecutionContext execution, JdbcOperationQuery statement) {
         return BulkStatements.isWrite(statement)
                 ? beforeBulkStatement(execution.getSession(), statement)
-                : beforeQuery(execution.getSession(), statement);
+                : beforeQuery(execution, statement);
     }
 
     private Runnable beforeBulkStatement(SharedSessionContractImplementor session, JdbcOperationQuery statement) {
@@ -98,16 +102,23 @@ public final class StatementInvalidator implements StatementListener {
         });
     }
 
-    private Runnable beforeQuery(SharedSessionContractImplementor session, JdbcOperationQuery query) {
-        TransactionSync transaction = TransactionSync.of(session);
-        String sql = QueryInternals.isNativeQuery(query) ? query.getSqlString() : null;
-        String afterwards = sql == null ? transaction.origin().nativeSql() : sql; // a cursor delivers its rows later
-        transaction.origin().setNativeSql(sql);
-        Runnable endQuery = transaction.reads().beginQuery(query);
+    private static Runnable beforeQuery(ExecutionContext execution, JdbcOperationQuery query) {
+        TransactionSync transaction = TransactionSync.of(execution.getSession());
+        return inOrder(
+                transaction.origin().beginQuery(query.getSqlString(), GeneratedSelect.shapeOf(query, execution)),
+                transaction.reads().beginQuery(query));
+    }
+
+    private static Runnable inOrder(Runnable first, Runnable second) {
         return () -> {
-            transaction.origin().setNativeSql(afterwards);
-            endQuery.run();
+            first.run();
+            second.run();
         };
+    }
+
+    @Override
+    public void onCursorOpened(ExecutionContext execution, JdbcOperationQuery query) {
+        TransactionSync.of(execution.getSession()).origin().onCursorOpened(GeneratedSelect.shapeOf(query, execution));
     }
 
     private List<TableChange> anyChange() {
@@ -122,21 +133,28 @@ public final class StatementInvalidator implements StatementListener {
             TableChange change,
             @Nullable String writer,
             @Nullable EntityWrite write) {
+        context.database().beforeWrite(change.table(), session);
         lockReaders(session, change, writer, write);
         if (change.type() != MutationType.INSERT) {
             effectsOf(change).forEach(effect -> lockReaders(session, effect, null, null));
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // a schema is replaced when it changes
     private List<TableChange> effectsOf(TableChange change) {
         DatabaseSchema schema = context.database().schema();
         if (schema == null) {
             return anyChange();
         }
         DependencyGraph graph = context.mapping().graph();
-        List<Cascade> possible = graph.tables().contains(change.table())
-                ? cascades.computeIfAbsent(change.table(), parent -> graph.cascadesFrom(parent, schema.cascades()))
-                : graph.cascadesFrom(change.table(), schema.cascades());
+        Reach reach = cascades.get(change.table());
+        if (reach == null || reach.schema != schema) {
+            reach = new Reach(schema, graph.cascadesFrom(change.table(), schema.cascades()));
+            if (graph.tables().contains(change.table())) {
+                cascades.put(change.table(), reach);
+            }
+        }
+        List<Cascade> possible = reach.cascades;
         return possible.isEmpty()
                 ? List.of()
                 : possible.stream()

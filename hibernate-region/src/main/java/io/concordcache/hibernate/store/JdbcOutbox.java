@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
-import org.hibernate.persister.entity.AbstractEntityPersister;
+import org.hibernate.persister.entity.EntityPersister;
 import org.slf4j.Logger;
 
 /**
@@ -47,10 +47,9 @@ public final class JdbcOutbox implements Outbox {
     private JdbcOutbox(SessionFactoryImplementor factory, Class<?> entity, StoreConnection store) {
         this.factory = factory;
         this.store = store;
-        AbstractEntityPersister row =
-                (AbstractEntityPersister) factory.getMappingMetamodel().getEntityDescriptor(entity.getName());
-        String table = row.getIdentifierTableName();
-        String id = row.getIdentifierColumnNames()[0];
+        EntityPersister row = factory.getMappingMetamodel().getEntityDescriptor(entity.getName());
+        String table = row.getIdentifierTableDetails().getTableName();
+        String id = row.getIdentifierMapping().getSelectable(0).getSelectionExpression();
         String columns =
                 id + ", " + column(row, "cacheName") + ", " + column(row, "itemKey") + ", " + column(row, "querySpace");
         insert = "insert into " + table + " (" + columns + ") values (?, ?, ?, ?)";
@@ -59,8 +58,8 @@ public final class JdbcOutbox implements Outbox {
         timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-hibernate-outbox"));
     }
 
-    private static String column(AbstractEntityPersister row, String property) {
-        return row.getPropertyColumnNames(property)[0];
+    private static String column(EntityPersister row, String attribute) {
+        return row.findAttributeMapping(attribute).getSelectable(0).getSelectionExpression();
     }
 
     /**

@@ -26,6 +26,7 @@ public final class RegionReads {
     private long misses;
     private long roundTrips;
     private boolean isVerified;
+    private boolean hasConfirmed;
 
     RegionReads() {}
 
@@ -73,6 +74,13 @@ public final class RegionReads {
     public boolean isFirstVerification() {
         boolean isFirst = !isVerified;
         isVerified = true;
+        return isFirst;
+    }
+
+    /** Returns true once: the transaction then spends a statement to confirm that a collection is empty. */
+    public boolean isFirstConfirmation() {
+        boolean isFirst = !hasConfirmed;
+        hasConfirmed = true;
         return isFirst;
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ public final class SessionReads {
 
     private @Nullable Query query;
     private @Nullable MultiLoad multiLoad;
+    private LoadEventListener.@Nullable LoadType loadType;
     private @Nullable DeferredLoads deferredLoads;
     private long loads;
     private boolean hasQueuedLoads;
@@ -111,6 +113,18 @@ public final class SessionReads {
         MultiLoad outer = multiLoad;
         multiLoad = new MultiLoad(entity, ids);
         return () -> multiLoad = outer;
+    }
+
+    /** Returns what must run after the load. */
+    public Runnable beginLoad(LoadEventListener.LoadType type) {
+        LoadEventListener.LoadType outer = loadType;
+        loadType = type;
+        return () -> loadType = outer;
+    }
+
+    /** Returns the type of the innermost load by id that is in progress, or null. */
+    public LoadEventListener.@Nullable LoadType loadType() {
+        return loadType;
     }
 
     public @Nullable MultiLoad multiLoad() {

@@ -25,7 +25,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         this.jtaTransactions = jtaTransactions;
         own = new SharedTransaction<>(store.now());
         locks = new SessionLocks(session, store, this::shared);
-        origin = new LoadOrigin();
+        origin = new LoadOrigin(session);
         reads = new SessionReads(session, store.loads(), locks::ownsTransaction);
     }
 

@@ -92,7 +92,7 @@ class DifferentialCanaryTest {
                 field(database, "schema")
                         .set(
                                 database,
-                                new DatabaseSchema(List.of(), database.schema().columns()));
+                                new DatabaseSchema(List.of(), database.schema().columns(), Set.of()));
             }
             case QUERY_SPACES -> graph.querySpacesOf("charge").remove("Invoice");
             case SHARED_BY_TENANTS ->

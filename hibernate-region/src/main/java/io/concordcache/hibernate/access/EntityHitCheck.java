@@ -1,0 +1,78 @@
+package io.concordcache.hibernate.access;
+
+import io.concordcache.hibernate.compat.Callers;
+import io.concordcache.hibernate.compat.MultiLoadDecorator;
+import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.transaction.SessionReads;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import java.util.stream.IntStream;
+import org.hibernate.Hibernate;
+import org.hibernate.engine.spi.EntityHolder;
+import org.hibernate.engine.spi.EntityKey;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.EventSource;
+import org.hibernate.event.spi.LoadEventListener;
+import org.hibernate.persister.entity.EntityPersister;
+
+/** Finds the requests for an entity in which Hibernate would use a hit wrongly. */
+final class EntityHitCheck {
+    private EntityHitCheck() {}
+
+    /** Returns false if the request must be a miss. Warns where that costs SQL. */
+    static boolean allows(
+            SharedSessionContractImplementor session, EntityPersister entity, Object id, RegionContext context) {
+        if (!(session instanceof EventSource)) {
+            return true;
+        }
+        SessionReads reads = TransactionSync.of(session).reads();
+        LoadEventListener.LoadType load = reads.loadType();
+        if (load != null && load.isAllowProxyCreation() && replacesProxies(entity)) {
+            return false;
+        }
+        if ((load == LoadEventListener.GET || load == LoadEventListener.IMMEDIATE_LOAD)
+                && entity.getIdentifierMapping().isVirtual()
+                && entity.isInstance(id)) {
+            context.warnOnce(
+                    "A find of " + entity.getRootEntityName()
+                            + " reads the database, because the entity is its own identifier, which a hit would not fill. Use @IdClass or @EmbeddedId");
+            return false;
+        }
+        EntityKey key = session.generateEntityKey(id, entity);
+        EntityHolder holder = session.getPersistenceContextInternal().getEntityHolder(key);
+        if (load == null && reads.multiLoad() != null) {
+            if (holder == null || MultiLoadDecorator.RESPECTS_SESSION) {
+                return true;
+            }
+            context.warnOnce(
+                    "findMultiple reads the entities that are already in the session from the database, because this version of Hibernate would overwrite them on a hit. Enable its session check, or use Hibernate 7.4.13 or a later 7.4");
+            return false;
+        }
+        // Hibernate takes a hit as proof that an instance with this id is not new.
+        if (load == null
+                && reads.query() == null
+                && (SessionInternals.isRemoved(session, key) || Callers.isPersist())) {
+            return false;
+        }
+        return holder == null
+                || holder.getEntity() == null
+                || !holder.isInitialized()
+                || !lacksEagerAttribute(holder.getDescriptor(), holder.getEntity());
+    }
+
+    /** For such an entity Hibernate returns a hit instead of a proxy, but without its post-load callbacks. */
+    private static boolean replacesProxies(EntityPersister entity) {
+        return entity.hasSubclasses()
+                && entity.getBytecodeEnhancementMetadata().isEnhancedForLazyLoading()
+                && entity.getRepresentationStrategy().getProxyFactory() != null;
+    }
+
+    /** A fetch graph can leave out an attribute that is not mapped as lazy. Hibernate would read it from a hit as null. */
+    private static boolean lacksEagerAttribute(EntityPersister entity, Object instance) {
+        String[] names = entity.getPropertyNames();
+        return IntStream.range(0, names.length)
+                .anyMatch(i -> !entity.getPropertyLaziness()[i]
+                        && !entity.getPropertyTypes()[i].isCollectionType()
+                        && !Hibernate.isPropertyInitialized(instance, names[i]));
+    }
+}

@@ -1,0 +1,105 @@
+package io.concordcache.hibernate.mapping;
+
+import java.io.Serializable;
+import java.sql.Blob;
+import java.sql.Clob;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.hibernate.boot.Metadata;
+import org.hibernate.mapping.BasicValue;
+import org.hibernate.mapping.Collection;
+import org.hibernate.mapping.Component;
+import org.hibernate.mapping.OneToOne;
+import org.hibernate.mapping.PersistentClass;
+import org.hibernate.mapping.Property;
+import org.hibernate.mapping.ToOne;
+import org.hibernate.mapping.Value;
+import org.hibernate.type.descriptor.java.Immutability;
+import org.hibernate.type.descriptor.java.ImmutableMutabilityPlan;
+import org.hibernate.type.descriptor.java.MutabilityPlan;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the attributes that Hibernate cannot put into a cache, or restores wrongly from one. */
+public final class HitPathCheck {
+    private static final Pattern WINDOW = Pattern.compile("(?i)\\)\\s*over\\s*\\(");
+
+    private HitPathCheck() {}
+
+    /** Returns why an attribute's entity must be read from the database, and the remedy; or null. */
+    static @Nullable String problemOf(Property property, PersistentClass owner, Metadata metadata) {
+        Value value = property.getValue();
+        if (property.isSynthetic() || value == owner.getIdentifierMapper()) {
+            return null;
+        }
+        if (value instanceof Component component) {
+            if (component.isEmbedded()) {
+                return "a hit would lose the attributes of its <properties> element. Map them individually";
+            }
+            if (component.isPolymorphic() && Bindings.leaves(component).anyMatch(Collection.class::isInstance)) {
+                return "a hit would fail for a polymorphic embeddable with a collection. Map it as an entity";
+            }
+            return component.getProperties().stream()
+                    .flatMap(each -> Stream.ofNullable(problemOf(each, owner, metadata)))
+                    .findFirst()
+                    .orElse(null);
+        }
+        if (value instanceof OneToOne reference && !isFoundByOwnerId(reference, owner, metadata)) {
+            return "a hit would look for the target of this one-to-one by the wrong key. Remove this side, or join by primary keys of one type";
+        }
+        String sql = Bindings.expressions(Stream.of(value));
+        return WINDOW.matcher(sql).find() && !SqlNames.words(sql).contains("select")
+                ? "its window function depends on the other rows of each query. Use a subquery"
+                : null;
+    }
+
+    /** Cached state has nothing for a one-to-one without a column. Hibernate takes the owner's id as the target's id or foreign key. */
+    private static boolean isFoundByOwnerId(OneToOne reference, PersistentClass owner, Metadata metadata) {
+        PersistentClass target = Bindings.target(metadata, reference);
+        if (target == null || Bindings.isOneToOneWithState(reference)) {
+            return true;
+        }
+        Value key = reference.isReferenceToPrimaryKey() || reference.getReferencedPropertyName() == null
+                ? target.getIdentifier()
+                : target.getRecursiveProperty(reference.getReferencedPropertyName())
+                        .getValue();
+        return key instanceof ToOne back
+                ? back.isReferenceToPrimaryKey()
+                : key.getType().getReturnedClass()
+                        == owner.getIdentifier().getType().getReturnedClass();
+    }
+
+    /**
+     * Turns caching off for the collections that Hibernate would fail to disassemble before it calls the cache. Must be called before the regions are built.
+     *
+     * @return a warning for each
+     */
+    public static List<String> uncacheFailingCollections(Metadata metadata) {
+        List<String> warnings = new ArrayList<>();
+        for (Collection each : metadata.getCollectionBindings()) {
+            if (each.getCacheConcurrencyStrategy() != null
+                    && Stream.concat(Stream.of(each.getElement()), Bindings.values(each))
+                            .flatMap(value -> Bindings.basicValues(metadata, value))
+                            .anyMatch(HitPathCheck::failsToDisassemble)) {
+                each.setCacheConcurrencyStrategy(null);
+                warnings.add(
+                        each.getRole()
+                                + " is read from the database, because Hibernate cannot put its elements into a cache. They must be Serializable, and no LOB locators");
+            }
+        }
+        return warnings;
+    }
+
+    private static boolean failsToDisassemble(BasicValue value) {
+        Class<?> type = value.getType().getReturnedClass();
+        MutabilityPlan<?> plan = value.resolve().getMutabilityPlan();
+        boolean isCast = plan.getClass() == ImmutableMutabilityPlan.class || plan instanceof Immutability;
+        return Blob.class.isAssignableFrom(type)
+                || Clob.class.isAssignableFrom(type)
+                || (isCast
+                        && !type.isInterface()
+                        && type != Object.class
+                        && !Serializable.class.isAssignableFrom(type));
+    }
+}
