@@ -18,6 +18,8 @@
     <module.name>io.concordcache.hibernate</module.name>
     <!-- The tags of the run with the beta of Hibernate 8. -->
     <test.preview.groups>preview</test.preview.groups>
+    <!-- Surefire's default, and the test whose table holds for the default version of Hibernate only. -->
+    <test.other-versions.excludes>**/*$*,**/StatementCountTest.java</test.other-versions.excludes>
   </properties>
 
   <dependencies>
@@ -147,7 +149,7 @@
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>
-                <!-- Hibernate's own test cache, the reference in comparison tests -->
+                <!-- Hibernate's own test cache and Ehcache, the references in comparison tests -->
                 <id>reference</id>
                 <phase>process-test-resources</phase>
                 <goals>
@@ -167,6 +169,25 @@
                       <artifactId>hibernate-testing</artifactId>
                       <version>6.6.43.Final</version>
                       <destFileName>hibernate-testing-6.jar</destFileName>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.hibernate.orm</groupId>
+                      <artifactId>hibernate-jcache</artifactId>
+                      <version>${hibernate.version}</version>
+                      <destFileName>hibernate-jcache.jar</destFileName>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.ehcache</groupId>
+                      <artifactId>ehcache</artifactId>
+                      <version>${ehcache.version}</version>
+                      <classifier>jakarta</classifier>
+                      <destFileName>ehcache.jar</destFileName>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>javax.cache</groupId>
+                      <artifactId>cache-api</artifactId>
+                      <version>${cache-api.version}</version>
+                      <destFileName>cache-api.jar</destFileName>
                     </artifactItem>
                   </artifactItems>
                 </configuration>
@@ -203,6 +224,7 @@
               <reportNameSuffix>oldest</reportNameSuffix>
               <skip>${test.other-versions.skip}</skip>
               <groups>${test.other-versions.groups}</groups>
+              <excludes>${test.other-versions.excludes}</excludes>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>org.hibernate.orm:hibernate-core</classpathDependencyExclude>
                 <classpathDependencyExclude>jakarta.persistence:jakarta.persistence-api</classpathDependencyExclude>
@@ -226,6 +248,7 @@
               <reportNameSuffix>preview</reportNameSuffix>
               <skip>${test.other-versions.skip}</skip>
               <groups>${test.preview.groups}</groups>
+              <excludes>${test.other-versions.excludes}</excludes>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>org.hibernate.orm:hibernate-core</classpathDependencyExclude>
                 <classpathDependencyExclude>jakarta.persistence:jakarta.persistence-api</classpathDependencyExclude>

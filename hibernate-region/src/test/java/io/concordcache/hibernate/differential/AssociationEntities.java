@@ -237,4 +237,46 @@ final class AssociationEntities {
                                 foreignKeyDefinition = "foreign key (project_id) references Project on delete cascade"))
         Project project;
     }
+
+    @Entity(name = "Post")
+    @Cache(usage = READ_WRITE)
+    static class Post extends Row {
+        @ManyToMany
+        @Cache(usage = READ_WRITE)
+        List<Label> labels = new ArrayList<>();
+
+        @ElementCollection
+        @Cache(usage = READ_WRITE)
+        Set<String> keywords = new HashSet<>();
+    }
+
+    @Entity(name = "Label")
+    @Cache(usage = READ_WRITE)
+    static class Label extends Row {
+        @ManyToOne(fetch = FetchType.LAZY)
+        Label broader;
+
+        @OneToMany(mappedBy = "broader")
+        @Cache(usage = READ_WRITE)
+        List<Label> narrower = new ArrayList<>();
+    }
+
+    @Entity(name = "Customer")
+    @Cache(usage = READ_WRITE)
+    static class Customer extends Row {
+        /** Its values overlap the ids. */
+        @Column(unique = true, nullable = false)
+        Long code;
+
+        @OneToOne(mappedBy = "customer")
+        Card card;
+    }
+
+    @Entity(name = "Card")
+    @Cache(usage = READ_WRITE)
+    static class Card extends Row {
+        @OneToOne
+        @JoinColumn(referencedColumnName = "code")
+        Customer customer;
+    }
 }

@@ -4,32 +4,50 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.ManyToMany;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OneToOne;
+import jakarta.persistence.OrderBy;
+import jakarta.persistence.OrderColumn;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.math.BigDecimal;
+import java.sql.Clob;
+import java.sql.SQLException;
 import java.time.DayOfWeek;
 import java.time.Instant;
+import java.time.OffsetTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.GregorianCalendar;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.sql.rowset.serial.SerialClob;
 import org.hibernate.Hibernate;
+import org.hibernate.annotations.Subselect;
 
 /** Creates, changes and prints any entity of a {@link Model} by reflection. */
 final class Attributes {
     private static final Set<String> MANAGED = Set.of("id", "version", "tenant");
+    private static final Map<Class<?>, List<Field>> FIELDS = new ConcurrentHashMap<>();
 
     private Attributes() {}
 
     static List<Field> fields(Class<?> type) {
+        return FIELDS.computeIfAbsent(type, Attributes::findFields);
+    }
+
+    private static List<Field> findFields(Class<?> type) {
         return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
                 .flatMap(each -> Stream.of(each.getDeclaredFields()))
                 .filter(field -> !field.isSynthetic())
@@ -59,7 +77,53 @@ final class Attributes {
         return field.getGenericType() instanceof ParameterizedType;
     }
 
+    static boolean isWritable(Class<?> type) {
+        return !type.isAnnotationPresent(Subselect.class);
+    }
+
+    static boolean isJoinable(Field field) {
+        return isPlural(field) || isEntity(field.getType());
+    }
+
+    static boolean isBag(Field field) {
+        return field.getType() == Collection.class
+                || (field.getType() == List.class && !field.isAnnotationPresent(OrderColumn.class));
+    }
+
+    /** Returns the type of a singular attribute, of the elements of a collection, or of the values of a map. */
+    static Class<?> target(Field field) {
+        return field.getGenericType() instanceof ParameterizedType plural
+                ? (Class<?>) plural.getActualTypeArguments()[plural.getActualTypeArguments().length - 1]
+                : field.getType();
+    }
+
+    static Field amount(Class<?> type) {
+        return fields(type).stream()
+                .filter(field -> field.getName().equals("amount"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Gives an entity another amount, unless it is null. Returns whether it did. */
+    static boolean changeAmount(Object proxy) {
+        Object entity = Hibernate.unproxy(proxy);
+        if (entity == null) {
+            return false;
+        }
+        try {
+            Field amount = amount(entity.getClass());
+            amount.setInt(entity, (amount.getInt(entity) + 1) % Step.VALUES);
+            return true;
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     static Object id(Class<?> type, int number) {
+        if (type == ConversionEntities.Meeting.class || type == ConversionEntities.Holiday.class) {
+            ZonedDateTime time = ZonedDateTime.of(2024, 1, 1 + number, 12, 0, 0, 0, ZoneId.of("Pacific/Marquesas"));
+            return type == ConversionEntities.Meeting.class ? time : GregorianCalendar.from(time);
+        }
         if (type == AttributeEntities.Seat.class) {
             return new AttributeEntities.SeatId(number / 2, number % 2);
         }
@@ -108,6 +172,11 @@ final class Attributes {
             case "BigDecimal" -> BigDecimal.valueOf(12_345, number - 1);
             case "Instant" -> Instant.ofEpochSecond(1_700_000_000, number * 500L);
             case "DayOfWeek" -> DayOfWeek.of(number + 1);
+            case "Double" -> number / 7.0;
+            case "OffsetTime" -> OffsetTime.of(12, number, 0, number % 2 * 123_456_789, ZoneOffset.ofHours(number));
+            case "Clob" -> clob("v" + number);
+            case "Wrapping" -> number % 2 == 0 ? null : new ConversionEntities.Wrapping();
+            case "Grade" -> new ConversionEntities.Grade(number);
             case "Address" -> new AttributeEntities.Address("v" + number, number);
             default -> finder.apply(type, id(type, number % Step.IDS));
         };
@@ -116,6 +185,16 @@ final class Attributes {
     /** Prints a value, and follows associations to the given depth. */
     static String print(Object proxy, int depth) {
         Object value = Hibernate.unproxy(proxy);
+        if (value instanceof Clob clob) {
+            return text(clob);
+        }
+        // Such an id has the time zone of the caller or of the database, depending on how the entity was loaded.
+        if (value instanceof Calendar time) {
+            return time.toInstant().toString();
+        }
+        if (value instanceof ZonedDateTime time) {
+            return time.toInstant().toString();
+        }
         if (value instanceof Object[] tuple) {
             return print(Arrays.asList(tuple), depth);
         }
@@ -136,7 +215,7 @@ final class Attributes {
             return String.valueOf(value);
         }
         return fields(value.getClass()).stream()
-                .filter(field -> depth > 0 || !(isPlural(field) || isEntity(field.getType())))
+                .filter(field -> depth > 0 || !isJoinable(field))
                 .map(field -> field.getName() + "=" + print(read(field, value), depth - 1))
                 .collect(Collectors.joining(" ", value.getClass().getSimpleName() + "(", ")"));
     }
@@ -145,8 +224,26 @@ final class Attributes {
         try {
             Object value = field.get(entity);
             // A bag has no order, although Hibernate implements it as a list.
-            return field.getType() == Collection.class ? new ArrayDeque<>((Collection<?>) value) : value;
+            return isBag(field) && !field.isAnnotationPresent(OrderBy.class)
+                    ? new ArrayDeque<>((Collection<?>) value)
+                    : value;
         } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static Clob clob(String text) {
+        try {
+            return new SerialClob(text.toCharArray());
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static String text(Clob clob) {
+        try {
+            return clob.getSubString(1, (int) clob.length());
+        } catch (SQLException e) {
             throw new IllegalStateException(e);
         }
     }

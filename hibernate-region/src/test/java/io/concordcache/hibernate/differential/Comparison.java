@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -30,7 +31,7 @@ import org.hibernate.stat.Statistics;
 /** Runs the same transactions on two databases: without a cache, and through two session factories that share one. */
 final class Comparison implements AutoCloseable {
     static final int ROUND_TRANSACTIONS = 100;
-    private static final Map<String, ?> NO_CACHE =
+    static final Map<String, ?> NO_CACHE =
             Map.of("hibernate.cache.use_second_level_cache", "false", "hibernate.cache.use_query_cache", "false");
 
     private final Model model;
@@ -52,11 +53,12 @@ final class Comparison implements AutoCloseable {
         this.model = model;
         referenceUrl = databases.get();
         cachedUrl = databases.get();
-        reference = open(referenceUrl, "create-only", settings, NO_CACHE);
+        reference = open(model.databaseSettings(referenceUrl), "create-only", settings, NO_CACHE);
+        Map<String, ?> cachedDatabase = model.databaseSettings(cachedUrl);
         String prefix = UUID.randomUUID().toString();
         nodes = IntStream.range(0, 2)
                 .mapToObj(node -> open(
-                        cachedUrl,
+                        cachedDatabase,
                         node == 0 ? "create-only" : "none",
                         settings,
                         Map.of(
@@ -66,14 +68,17 @@ final class Comparison implements AutoCloseable {
                                 prefix)))
                 .toList();
         outside = settings.containsKey(RegionSettings.SQL_CHANGES_NAME)
-                ? open(cachedUrl, "none", settings, NO_CACHE)
+                ? open(cachedDatabase, "none", settings, NO_CACHE)
                 : null;
+        NativeCalls.createProcedure(referenceUrl);
+        NativeCalls.createProcedure(cachedUrl);
     }
 
-    private SessionFactory open(String url, String schemaAction, Map<String, ?> common, Map<String, ?> own) {
+    private SessionFactory open(
+            Map<String, ?> database, String schemaAction, Map<String, ?> common, Map<String, ?> own) {
         Map<String, Object> settings = new HashMap<>(common);
         settings.putAll(own);
-        settings.put("hibernate.connection.url", url);
+        settings.putAll(database);
         settings.put("hibernate.hbm2ddl.auto", schemaAction);
         return new Databases().open(settings, model.entities().toArray(Class<?>[]::new));
     }
@@ -84,12 +89,19 @@ final class Comparison implements AutoCloseable {
 
     /** Runs one round for each seed, and describes the first difference by the fewest steps that show it. */
     Optional<String> findDifference(long firstSeed, long rounds) {
+        return findDifference(
+                firstSeed,
+                rounds,
+                random -> Stream.generate(() -> Script.random(model, random))
+                        .map(script -> outside == null ? script : script.orOutsideWrite(random))
+                        .limit(ROUND_TRANSACTIONS)
+                        .toList());
+    }
+
+    /** The same with another generator of rounds. */
+    Optional<String> findDifference(long firstSeed, long rounds, Function<Random, List<Script>> generator) {
         for (long seed = firstSeed; seed < firstSeed + rounds; seed++) {
-            Random random = new Random(new SplittableRandom(seed).nextLong());
-            Difference found = replay(Stream.generate(() -> Script.random(model, random))
-                    .map(script -> outside == null ? script : script.orOutsideWrite(random))
-                    .limit(ROUND_TRANSACTIONS)
-                    .toList());
+            Difference found = replay(generator.apply(new Random(new SplittableRandom(seed).nextLong())));
             if (found != null) {
                 return Optional.of(model + ", seed " + seed + ":\n" + shrink(found));
             }

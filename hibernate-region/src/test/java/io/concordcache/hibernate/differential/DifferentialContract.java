@@ -8,14 +8,17 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Random;
 import java.util.UUID;
 import java.util.logging.Level;
+import java.util.stream.Stream;
+import org.hibernate.SessionFactory;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** With the cache, an application gets the same answers and stores the same rows as without it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -35,6 +38,15 @@ abstract class DifferentialContract {
 
     Map<String, ?> settings(Model model) {
         return Map.of();
+    }
+
+    Stream<Model> models() {
+        return Stream.of(Model.values()).filter(model -> !model.testsCacheability());
+    }
+
+    /** Returns whether rounds of {@link Probes} follow the random transactions. */
+    boolean probes(Model model) {
+        return model == Model.BAGS;
     }
 
     final <T extends AutoCloseable> T closeLater(T resource) {
@@ -59,7 +71,7 @@ abstract class DifferentialContract {
 
     /** Each subclass takes other seeds. */
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("models")
     void theCacheChangesNoAnswer(Model model) {
         long rounds = Long.getLong("differential.rounds", 2);
         long firstSeed =
@@ -76,8 +88,35 @@ abstract class DifferentialContract {
                     comparison.failedTransactions(),
                     comparison.hitRatio(),
                     comparison.sum(Statistics::getQueryCacheHitCount));
-            assertThat(comparison.hitRatio()).isGreaterThan(0.1);
+            if (!model.testsCacheability()) {
+                assertThat(comparison.hitRatio()).isGreaterThan(0.1);
+            }
             assertThat(comparison.failedTransactions()).isLessThan(transactions / 4);
+
+            if (probes(model)) {
+                assertThat(comparison.findDifference(
+                                firstSeed, (rounds + 1) / 2, random -> Probes.random(model, random)))
+                        .isEmpty();
+            }
+        }
+    }
+
+    Stream<Model> modelsWithoutConstraints() {
+        return models().filter(model -> model == Model.ELEMENTS || model.hasHistory());
+    }
+
+    /** An operation that always fails would fail alike on both sides, and test nothing. */
+    @ParameterizedTest
+    @MethodSource("modelsWithoutConstraints")
+    void eachProbeSucceedsWithoutACache(Model model) {
+        String url = createDatabase();
+        try (SessionFactory factory = model.open(url, Comparison.NO_CACHE)) {
+            NativeCalls.createProcedure(url);
+            for (Script script : Probes.random(model, new Random(0))) {
+                assertThat(ScriptRunner.run(factory, script))
+                        .as("%s", script)
+                        .noneMatch(result -> result.startsWith(ScriptRunner.FAILED));
+            }
         }
     }
 }

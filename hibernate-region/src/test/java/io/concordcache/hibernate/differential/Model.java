@@ -1,6 +1,12 @@
 package io.concordcache.hibernate.differential;
 
+import io.concordcache.hibernate.Databases;
+import java.lang.reflect.Field;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import org.hibernate.SessionFactory;
 
 /** The mappings under test. Each is small, so that random steps often meet the same rows. */
 enum Model {
@@ -44,7 +50,16 @@ enum Model {
     RESTRICTED_TARGETS(VisibilityEntities.Wish.class, VisibilityEntities.Shop.class, VisibilityEntities.Offer.class),
     DELETED_TARGETS(VisibilityEntities.Frame.class, VisibilityEntities.Album.class, VisibilityEntities.Photo.class),
     FILTERS(VisibilityEntities.Inbox.class, VisibilityEntities.Mail.class, VisibilityEntities.Secret.class),
-    TENANTS(VisibilityEntities.Tariff.class, VisibilityEntities.Contract.class);
+    TENANTS(VisibilityEntities.Tariff.class, VisibilityEntities.Contract.class),
+    BAGS(AssociationEntities.Post.class, AssociationEntities.Label.class),
+    UNIQUE_KEY(AssociationEntities.Customer.class, AssociationEntities.Card.class),
+    NOT_SERIALIZABLE(ConversionEntities.Exam.class, ConversionEntities.Essay.class),
+    COLLECTION_OWNERS(ConversionEntities.Treaty.class, ConversionEntities.Gift.class),
+    ROUNDED_VALUES(ConversionEntities.Shift.class, ConversionEntities.Sample.class),
+    DERIVED_CLASS(ConversionEntities.Parcel.class, ConversionEntities.HeavyParcel.class),
+    TIME_IDS(ConversionEntities.Holiday.class, ConversionEntities.Meeting.class),
+    TEMPORAL(HistoryEntities.Policy.class),
+    AUDITED(HistoryEntities.Ledger.class);
 
     private final List<Class<?>> entities;
 
@@ -54,5 +69,45 @@ enum Model {
 
     List<Class<?>> entities() {
         return entities;
+    }
+
+    List<Field> joinableFields() {
+        return entities.stream()
+                .flatMap(type -> Attributes.fields(type).stream())
+                .filter(Attributes::isJoinable)
+                .distinct()
+                .toList();
+    }
+
+    boolean hasHistory() {
+        return this == TEMPORAL || this == AUDITED;
+    }
+
+    /** Returns whether the running version of Hibernate has this mapping. */
+    boolean isSupported() {
+        return !hasHistory()
+                || Model.class.getResource("/org/hibernate/temporal/spi/ChangesetIdentifierSupplier.class") != null;
+    }
+
+    /** Returns whether the model is about what may be cached at all. Such a model may have no hits, and runs on a single node only. */
+    boolean testsCacheability() {
+        return EnumSet.range(UNIQUE_KEY, AUDITED).contains(this);
+    }
+
+    /** Returns new, mutable settings that all session factories on this database must share. */
+    Map<String, Object> databaseSettings(String url) {
+        Map<String, Object> settings = new HashMap<>(Map.of("hibernate.connection.url", url));
+        if (hasHistory()) {
+            settings.put(History.SETTING, new History());
+        }
+        return settings;
+    }
+
+    /** Creates the tables in an empty database, and returns its only session factory. */
+    SessionFactory open(String url, Map<String, ?> cacheSettings) {
+        Map<String, Object> settings = databaseSettings(url);
+        settings.putAll(cacheSettings);
+        settings.put("hibernate.hbm2ddl.auto", "create-only");
+        return new Databases().open(settings, entities.toArray(Class<?>[]::new));
     }
 }

@@ -37,12 +37,25 @@ record Script(
                 null);
     }
 
+    /** Returns a transaction that commits, in an ordinary session of the first node. */
+    static Script of(Model model, List<Step> steps) {
+        return new Script(0, model == Model.TENANTS ? "t0" : null, 0, false, true, steps, null);
+    }
+
+    Script on(int otherNode) {
+        return new Script(otherNode, tenant, filterBound, isStateless, commits, steps, sql);
+    }
+
+    boolean writes() {
+        return steps.stream().anyMatch(step -> !step.operation().isRead());
+    }
+
     /** Returns this script, or at times a write that the cache does not see. */
     Script orOutsideWrite(Random random) {
         if (random.nextInt(14) == 0) {
             return new Script(OUTSIDE, tenant, 0, false, true, List.of(), PlainSql.random(random));
         }
-        boolean isOutside = steps.stream().anyMatch(step -> !step.operation().isRead()) && random.nextBoolean();
+        boolean isOutside = writes() && random.nextBoolean();
         return new Script(isOutside ? OUTSIDE : node, tenant, filterBound, isStateless, commits, steps, null);
     }
 

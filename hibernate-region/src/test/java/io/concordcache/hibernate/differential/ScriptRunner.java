@@ -1,10 +1,10 @@
 package io.concordcache.hibernate.differential;
 
 import io.concordcache.hibernate.Stateless;
-import jakarta.persistence.PersistenceException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.hibernate.CacheMode;
 import org.hibernate.Hibernate;
@@ -25,6 +25,10 @@ import org.hibernate.query.NativeQuery;
 final class ScriptRunner {
     static final String FAILED = "failed: ";
 
+    /** The operations to leave out, in order to look past a known difference with the same seeds. */
+    private static final List<String> OMITTED =
+            List.of(System.getProperty("differential.omit", "").split(","));
+
     private final SessionFactory factory;
     private final SharedSessionContract session;
 
@@ -34,6 +38,9 @@ final class ScriptRunner {
     }
 
     static List<String> run(SessionFactory factory, Script script) {
+        if (script.writes() && factory.getProperties().containsKey(History.SETTING)) {
+            History.of(factory).beginChangeset();
+        }
         Object tenant = script.tenant();
         List<String> results = new ArrayList<>();
         try (SharedSessionContract session = script.isStateless()
@@ -56,7 +63,8 @@ final class ScriptRunner {
                 if (script.commits()) {
                     session.getTransaction().commit();
                 }
-            } catch (PersistenceException | IllegalStateException e) {
+            } catch (RuntimeException
+                    | AssertionError e) { // any failure is a result, so that it is compared and shrunk
                 results.add(FAILED + e.getClass().getSimpleName());
             } catch (ReflectiveOperationException e) {
                 throw new IllegalArgumentException(e);
@@ -70,10 +78,12 @@ final class ScriptRunner {
     }
 
     private Object apply(Step step) throws ReflectiveOperationException {
+        if (OMITTED.contains(step.operation().name())) {
+            return null;
+        }
         String from = " from " + step.type().getSimpleName() + " e ";
         String path = "e." + step.field().getName();
-        boolean isJoin = Attributes.isPlural(step.field())
-                || Attributes.isEntity(step.field().getType());
+        boolean isJoin = Attributes.isJoinable(step.field());
         return switch (step.operation()) {
             case FIND -> find(step.type(), step.key());
             case FIND_MULTIPLE ->
@@ -93,13 +103,33 @@ final class ScriptRunner {
                         .setCacheable(true)
                         .list();
             case QUERY_NATIVE_ENTITIES ->
-                persister(step).getQuerySpaces().length > 1 || step.type() == AttributeEntities.Invoice.class
-                        ? null // needs columns that are not in the table
+                needsOtherColumns(step)
+                        ? null
                         : session.createNativeQuery(
                                         "select * from " + table(step) + " t where amount = " + step.value(),
                                         step.type())
                                 .list()
                                 .size();
+            case QUERY_SHAPE -> ifStateful(step, step.fetch()::run);
+            case CALL_PROCEDURE ->
+                needsOtherColumns(step) || InheritanceEntities.Shape.class.isAssignableFrom(step.type())
+                        ? null
+                        : NativeCalls.loadAltered(session, rootType(step), table(step));
+            case FIND_WITH_GRAPH -> ifStateful(step, HintedCalls::findWithGraph);
+            case FIND_WITH_CACHE_MODE -> ifStateful(step, HintedCalls::findWithCacheMode);
+            case FIND_UNORDERED -> ifStateful(step, HintedCalls::findUnordered);
+            case FIND_IN_HISTORY -> History.of(factory).read(factory, step, past -> past.find(step.type(), step.key()));
+            case QUERY_IN_HISTORY ->
+                History.of(factory).read(factory, step, past -> step.fetch().run(past, step));
+            case EVICT_ALL -> {
+                factory.getCache().evictAllRegions();
+                yield null;
+            }
+            case WRITING_SELECT -> NativeCalls.selectFrom(session, updateAll(step));
+            case CHANGE_READ_ONLY -> ifStateful(step, HintedCalls::changeReadOnly);
+            case CHANGE_AND_FIND_MULTIPLE -> ifStateful(step, HintedCalls::changeAndFindMultiple);
+            case UPDATE_WITH_CACHE_MODE -> ifStateful(step, HintedCalls::updateWithCacheMode);
+            case UPDATE_QUERIED, DELETE_QUERIED -> ifStateful(step, ScriptRunner::writeQueried);
             case BULK_UPDATE ->
                 bulk(
                         "update " + step.type().getSimpleName() + " e set "
@@ -108,11 +138,43 @@ final class ScriptRunner {
                                         : "e.amount = " + step.value()),
                         step);
             case BULK_DELETE -> bulk("delete" + from, step);
-            case NATIVE_UPDATE ->
-                execute("update " + table(step) + " set amount = mod(amount + 1, " + Step.VALUES + ")", step);
+            case NATIVE_UPDATE -> execute(updateAll(step), step);
             case NATIVE_DELETE -> execute("delete from " + table(step) + " where amount = " + step.value(), step);
             case INSERT, UPDATE, MERGE, REFRESH, LOCK, DELETE, DELETE_REFERENCE -> write(step);
         };
+    }
+
+    /** A stateless session finds the row instead. */
+    private Object ifStateful(Step step, BiFunction<Session, Step, Object> call) {
+        return session instanceof Session stateful ? call.apply(stateful, step) : find(step.type(), step.key());
+    }
+
+    /** Returns whether the entity has columns that are not in its table. */
+    private boolean needsOtherColumns(Step step) {
+        return persister(step).getQuerySpaces().length > 1
+                || step.type() == AttributeEntities.Invoice.class
+                || ConversionEntities.Parcel.class.isAssignableFrom(step.type());
+    }
+
+    private String updateAll(Step step) {
+        return "update " + table(step) + " set amount = mod(amount + 1, " + Step.VALUES + ")";
+    }
+
+    /** Writes an entity whose id was read from the database. Returns whether there was one. */
+    private static boolean writeQueried(Session stateful, Step step) {
+        List<?> all = stateful.createSelectionQuery(
+                        "from " + step.type().getSimpleName() + " e order by e.id", step.type())
+                .list();
+        if (all.isEmpty()) {
+            return false;
+        }
+        Object entity = all.get(step.id() % all.size());
+        if (step.operation() == Step.Operation.DELETE_QUERIED) {
+            stateful.remove(entity);
+        } else {
+            Attributes.changeAmount(entity);
+        }
+        return true;
     }
 
     private Object find(Class<?> type, Object id) {
@@ -167,14 +229,17 @@ final class ScriptRunner {
                 .getEntityDescriptor(step.type());
     }
 
+    private Class<?> rootType(Step step) {
+        return persister(step).getRootEntityDescriptor().getJavaType().getJavaTypeClass();
+    }
+
     private String table(Step step) {
         return persister(step).getIdentifierTableDetails().getTableName();
     }
 
     /** Inserts the row if it is missing, and otherwise applies the operation. Returns whether it existed. */
     private boolean write(Step step) throws ReflectiveOperationException {
-        Object entity = Hibernate.unproxy(
-                find(persister(step).getRootEntityDescriptor().getJavaType().getJavaTypeClass(), step.key()));
+        Object entity = Hibernate.unproxy(find(rootType(step), step.key()));
         if (session instanceof Session stateful) {
             if (entity == null) {
                 stateful.persist(Attributes.create(step, this::find));

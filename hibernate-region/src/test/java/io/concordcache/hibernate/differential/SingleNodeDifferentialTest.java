@@ -5,6 +5,7 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
@@ -12,5 +13,15 @@ class SingleNodeDifferentialTest extends DifferentialContract {
     @Override
     List<? extends CacheStore> startStores() {
         return Collections.nCopies(2, closeLater(MemberStore.start(MemberSettings.memory())));
+    }
+
+    @Override
+    Stream<Model> models() {
+        return Stream.of(Model.values()).filter(Model::isSupported);
+    }
+
+    @Override
+    boolean probes(Model model) {
+        return true;
     }
 }
