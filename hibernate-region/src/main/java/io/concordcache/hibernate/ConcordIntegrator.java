@@ -2,14 +2,12 @@ package io.concordcache.hibernate;
 
 import io.concordcache.hibernate.compat.DeleteListenerAdapter;
 import io.concordcache.hibernate.compat.HitRepairListener;
-import io.concordcache.hibernate.compat.LoadListenerAdapter;
 import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.event.InsertRefreshListener;
 import io.concordcache.hibernate.event.NaturalIdDeleteListener;
 import io.concordcache.hibernate.event.SkippedColumnListener;
 import io.concordcache.hibernate.event.WatchedInsertListener;
-import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.log.Log;
 import java.util.Map;
 import org.hibernate.SessionFactory;
@@ -54,9 +52,7 @@ public final class ConcordIntegrator implements Integrator {
             }
         });
         EventListenerRegistry events = services.requireService(EventListenerRegistry.class);
-        LoadListenerAdapter.register(
-                events.getEventListenerGroup(EventType.LOAD),
-                (session, type) -> TransactionSync.of(session).reads().beginLoad(type));
+
         events.prependListeners(EventType.POST_LOAD, new HitRepairListener());
         events.appendListeners(EventType.PRE_UPDATE, new SkippedColumnListener());
         events.appendListeners(EventType.REFRESH, new InsertRefreshListener());

@@ -6,6 +6,7 @@ import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.compat.CacheEntryGuard;
 import io.concordcache.hibernate.compat.FlushPlanDecorators;
+import io.concordcache.hibernate.compat.LoadListenerAdapter;
 import io.concordcache.hibernate.compat.MultiLoadDecorator;
 import io.concordcache.hibernate.compat.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
@@ -121,6 +122,9 @@ final class SessionFactoryCache implements RegionContext {
     void completeStartup() {
         settings().checkTables(mapping().graph().tables());
         mapping().limitations().warnings().forEach(LOG::warn);
+        LoadListenerAdapter.install(
+                sessionFactory(),
+                (session, type) -> TransactionSync.of(session).reads().beginLoad(type));
         MultiLoadDecorator.install(
                 sessionFactory(),
                 (session, entity, ids) -> TransactionSync.of(session).reads().beginMultiLoad(entity, ids));

@@ -41,7 +41,6 @@ import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.annotations.NotFound;
 import org.hibernate.annotations.NotFoundAction;
-import org.hibernate.engine.jdbc.env.internal.NonContextualLobCreator;
 import org.hibernate.type.SqlTypes;
 
 /** Mappings that Hibernate's own cache strategies get wrong. A new instance is a valid row, and prints its state. */
@@ -101,12 +100,7 @@ final class HitEntities {
         @Id
         long id;
 
-        Clob body = NonContextualLobCreator.INSTANCE.createClob("text");
-
-        @Override
-        public String toString() {
-            return String.valueOf(body != null);
-        }
+        Clob body;
     }
 
     @Embeddable

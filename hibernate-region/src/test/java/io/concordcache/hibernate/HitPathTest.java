@@ -1,6 +1,7 @@
 package io.concordcache.hibernate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.concordcache.hibernate.HitEntities.Alarm;
@@ -28,6 +29,7 @@ import io.concordcache.hibernate.HitEntities.Town;
 import io.concordcache.hibernate.HitEntities.Vehicle;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.log.LogLines;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
@@ -56,23 +58,40 @@ class HitPathTest {
     }
 
     static Stream<List<Class<?>>> mappings() {
-        return Stream.of(
-                List.of(Coded.class),
-                List.of(CodeList.class),
-                List.of(Scan.class),
-                List.of(Guest.class),
-                List.of(Alarm.class),
-                List.of(Gauge.class),
-                List.of(Vehicle.class, Bike.class),
-                List.of(Holder.class, Card.class),
-                List.of(Parcel.class),
-                List.of(Mayor.class, Town.class));
+        // Hibernate 6.6 has no JSON embeddables on H2.
+        Stream<List<Class<?>>> json = org.hibernate.Version.getVersionString().startsWith("6.")
+                ? Stream.empty()
+                : Stream.of(List.of(Parcel.class));
+        return Stream.concat(
+                json,
+                Stream.of(
+                        List.of(Coded.class),
+                        List.of(CodeList.class),
+                        List.of(Guest.class),
+                        List.of(Alarm.class),
+                        List.of(Gauge.class),
+                        List.of(Vehicle.class, Bike.class),
+                        List.of(Holder.class, Card.class),
+                        List.of(Mayor.class, Town.class)));
     }
 
     @ParameterizedTest
     @MethodSource("mappings")
     void theAnswersAreThoseWithoutACache(List<Class<?>> types) throws ReflectiveOperationException {
         MappingLimitationsTest.assertSameAnswers(types.toArray(Class<?>[]::new));
+    }
+
+    @Test
+    void anEntityWithALobIsReadFromTheDatabase() {
+        try (SessionFactory factory = openWith(new Scan())) {
+
+            factory.inTransaction(session -> session.createNativeMutationQuery("update Scan set body = 'text'")
+                    .executeUpdate());
+
+            factory.inTransaction(
+                    session -> assertThat(session.find(Scan.class, 0L).body).isNotNull());
+            assertThat(factory.getCache().contains(Scan.class, 0L)).isFalse();
+        }
     }
 
     @Test
@@ -146,6 +165,14 @@ class HitPathTest {
             });
 
             assertThat(factory.getStatistics().getSecondLevelCacheHitCount()).isOne();
+        }
+    }
+
+    @Test
+    void persistingADuplicateFailsInTheDatabase() {
+        try (SessionFactory factory = openWith(new Item(1, "old"))) {
+            assertThatThrownBy(() -> factory.inTransaction(session -> session.persist(new Item(1, "new"))))
+                    .hasRootCauseInstanceOf(SQLException.class);
         }
     }
 

@@ -1,8 +1,11 @@
 package io.concordcache.hibernate.compat;
 
 import io.concordcache.raft.log.Log;
+import java.sql.Blob;
+import java.sql.Clob;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.hibernate.JDBCException;
 import org.hibernate.cache.spi.entry.CacheEntry;
 import org.hibernate.cache.spi.entry.CacheEntryStructure;
@@ -10,6 +13,7 @@ import org.hibernate.cache.spi.entry.StructuredCacheEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.entity.AbstractEntityPersister;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
 import org.slf4j.Logger;
 
 /** Keeps a load or a flush from failing because Hibernate cannot disassemble an entity's state for the cache. Thread-safe. */
@@ -26,6 +30,11 @@ public final class CacheEntryGuard implements AbstractEntityPersister.CacheEntry
     private CacheEntryGuard(EntityPersister entity) {
         this.entity = entity;
         standard = (AbstractEntityPersister.CacheEntryHelper) Coupling.ENTRY_BUILDER.get(entity);
+        // Startup has named the LOBs.
+        hasWarned.set(Stream.of(entity.getPropertyTypes())
+                .anyMatch(type -> type instanceof BasicType
+                        && (Blob.class.isAssignableFrom(type.getReturnedClass())
+                                || Clob.class.isAssignableFrom(type.getReturnedClass()))));
     }
 
     public static void install(EntityPersister entity) {

@@ -99,8 +99,9 @@ final class JoinNode {
 
     /** Examines the join's condition, and a derived table. */
     boolean mayReferTo(Set<String> aliases) {
-        return (join != null && AliasCollector.of(join.getPredicate()).mayReferTo(aliases))
-                || AliasCollector.of(group.getPrimaryTableReference()).mayReferTo(aliases);
+        return join != null
+                && (AliasCollector.of(join.getPredicate()).mayReferTo(aliases)
+                        || AliasCollector.of(group.getPrimaryTableReference()).mayReferTo(aliases));
     }
 
     /** Returns whether the join finds all that the mapping associates: it has no condition of the query's, and no {@code treat}. */

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.hibernate.metamodel.CollectionClassification;
+import org.hibernate.metamodel.mapping.EntityMappingType;
 import org.hibernate.metamodel.mapping.PluralAttributeMapping;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.sql.ast.tree.expression.ColumnReference;
@@ -58,6 +59,12 @@ final class SelectAnalyzer {
         QuerySpec page = pageOf(statement);
         if (page != null) {
             new SelectAnalyzer(page).addJoins(new HashMap<>(), altered);
+            for (TableGroup root : page.getFromClause().getRoots()) {
+                // The subquery can lose the condition on the discriminator, so that rows get the wrong class.
+                if (root.getModelPart() instanceof EntityMappingType entity && entity.getSuperMappingType() != null) {
+                    altered.add(entity.getRootEntityDescriptor().getEntityName());
+                }
+            }
         }
         SelectShape shape = new SelectShape(collections, altered, null, false);
         return statement.getQueryPart() instanceof QuerySpec ? shape : shape.truncated();

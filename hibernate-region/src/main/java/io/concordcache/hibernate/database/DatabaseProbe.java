@@ -132,7 +132,7 @@ public final class DatabaseProbe {
             if (isDue || !found.unknownTables().contains(table)) {
                 update(known, SchemaReader.read(connection, mapping, found, found.unknownTables()));
             }
-        } catch (SQLException e) {
+        } catch (SQLException | RuntimeException e) {
             LOG.debug("Cannot read the metadata of the tables {}", known.unknownTables(), e);
         }
         if (known.unknownTables().contains(table)) {

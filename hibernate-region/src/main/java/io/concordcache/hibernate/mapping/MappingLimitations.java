@@ -180,7 +180,7 @@ public final class MappingLimitations {
         if (hasType(value, Clob.class) || hasType(value, Blob.class)) {
             warnings.add(
                     name
-                            + " is a LOB locator, which Hibernate cannot cache, so rows that have one are read from the database. Use String or byte[]");
+                            + " is a LOB locator, which Hibernate cannot cache, so its entity is read from the database unless it is fetched lazily. Use String or byte[]");
         }
         if (value instanceof ManyToOne key
                 && key.isLazy()

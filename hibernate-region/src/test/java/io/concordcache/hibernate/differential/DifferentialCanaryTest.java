@@ -2,7 +2,9 @@ package io.concordcache.hibernate.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.compat.GeneratedSelect;
 import io.concordcache.hibernate.compat.Mutation;
+import io.concordcache.hibernate.compat.SelectShape;
 import io.concordcache.hibernate.compat.StatementListener;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.database.DatabaseSchema;
@@ -18,6 +20,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiPredicate;
@@ -25,6 +28,9 @@ import java.util.stream.Collectors;
 import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.sql.exec.spi.ExecutionContext;
+import org.hibernate.sql.exec.spi.JdbcOperationQuery;
+import org.hibernate.sql.exec.spi.JdbcOperationQueryMutation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -45,6 +51,8 @@ class DifferentialCanaryTest {
         SHARED_BY_TENANTS(Model.TENANTS),
         WRITTEN_STATE(Model.ALTERED_VALUES),
         NATIVE_LOADS(Model.RESTRICTIONS),
+        PARTIAL_FETCHES(Model.BAGS),
+        UNIQUE_KEYS(Model.UNIQUE_KEY),
         STATELESS_WRITES(Model.ELEMENTS),
         FORCED_INCREMENTS(Model.JOINED);
 
@@ -108,6 +116,9 @@ class DifferentialCanaryTest {
                                 old.isDynamicUpdate(),
                                 (state, types) -> true,
                                 (state, types) -> true));
+            case PARTIAL_FETCHES -> trustAllFetches(context);
+            case UNIQUE_KEYS ->
+                ((Set<?>) field(mapping.limitations(), "bypassedRoles").get(mapping.limitations())).clear();
             case STATELESS_WRITES ->
                 ignoreMutations(context, (session, instance) -> session instanceof StatelessSession);
             case FORCED_INCREMENTS -> ignoreMutations(context, (session, instance) -> instance == null);
@@ -129,6 +140,22 @@ class DifferentialCanaryTest {
                                 && isIgnored.test(arguments[0], ((Mutation) arguments[1]).instance())
                         ? (Runnable) () -> {}
                         : method.invoke(real, arguments);
+        replaceListener(context, filter);
+    }
+
+    private static void trustAllFetches(RegionContext context) throws ReflectiveOperationException {
+        Object real = field(context, "invalidator").get(context);
+        replaceListener(context, (proxy, method, arguments) -> {
+            if (arguments[1] instanceof JdbcOperationQuery query && !(query instanceof JdbcOperationQueryMutation)) {
+                Optional.ofNullable(GeneratedSelect.shapeOf(query, (ExecutionContext) arguments[0]))
+                        .ifPresent(shape -> shape.collections().replaceAll((role, old) -> SelectShape.Coverage.EXACT));
+            }
+            return method.invoke(real, arguments);
+        });
+    }
+
+    private static void replaceListener(RegionContext context, InvocationHandler filter)
+            throws ReflectiveOperationException {
         field(context, "invalidator")
                 .set(
                         context,
