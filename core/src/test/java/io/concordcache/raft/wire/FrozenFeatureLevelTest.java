@@ -22,12 +22,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A released feature level never changes, because a member of that release stops at a log entry or snapshot record that
- * it cannot read. The numbers here describe 0.3.0; change them only when a higher level is released.
+ * it cannot read. The numbers here describe 0.4.0; change them only when a higher level is released.
  */
 class FrozenFeatureLevelTest {
-    private static final int FROZEN_LEVEL = 2;
-    private static final int FROZEN_GOLDEN_ENTRIES = 43;
-    private static final int FROZEN_SNAPSHOT_TAGS = 18;
+    private static final int FROZEN_LEVEL = 3;
+    private static final int FROZEN_GOLDEN_ENTRIES = 58;
+    private static final int FROZEN_SNAPSHOT_TAGS = 20;
+    private static final int LEVEL_2_GOLDEN_ENTRIES = 43;
     private static final int DIGEST_BYTES = 32;
 
     private static String needsNextLevel(Object addition) {
@@ -82,13 +83,23 @@ class FrozenFeatureLevelTest {
                 .allMatch(command -> command.level() <= FROZEN_LEVEL);
     }
 
+    @Test
+    void noCommandMovesBetweenLevels2And3() throws IOException {
+        List<LogEntry> golden = GoldenBytesTest.goldenEntries();
+        assertThat(commands(golden.subList(0, LEVEL_2_GOLDEN_ENTRIES))).allMatch(command -> command.level() <= 2);
+        assertThat(commands(golden.subList(LEVEL_2_GOLDEN_ENTRIES, FROZEN_GOLDEN_ENTRIES)))
+                .filteredOn(command -> !(command instanceof Command.SetLevel))
+                .allMatch(command -> command.level() == 3);
+    }
+
     /** Catches a new encoding of an existing type, too. */
     @ParameterizedTest
     @CsvSource({
-        "wire.CommandCodec$CommandTag, 18",
-        "wire.CommandCodec$ConditionTag, 7",
-        "wire.CommandCodec$MutationTag, 4",
-        "wire.ShardCodec$StepTag, 13",
+        "wire.CommandCodec$CommandTag, 20",
+        "wire.CommandCodec$ConditionTag, 8",
+        "wire.CommandCodec$MutationTag, 5",
+        "wire.ShardCodec$StepTag, 15",
+        "wire.RecoveryCodec$Tag, 9",
         "core.Command$Returning, 2",
         "core.Outcome$Status, 5",
         "core.Topology$State, 4"
