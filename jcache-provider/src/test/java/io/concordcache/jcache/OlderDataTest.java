@@ -20,6 +20,7 @@ import java.util.Optional;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,10 +42,14 @@ import org.springframework.data.domain.Sort;
  *
  * <p>{@code older/e16e0ba6.zip} has the same contents, written by release 0.3.0 at feature level 2. Guarded loads
  * filled the cache {@code few}. Never regenerate it.
+ *
+ * <p>{@code older/740286a3.zip} was written by release 0.4.0 at feature level 3, and adds the caches {@code updates} and
+ * {@code named}. Never regenerate it.
  */
 class OlderDataTest {
     private static final String RELEASE_0_2_0 = "09af6111";
     private static final String RELEASE_0_3_0 = "e16e0ba6";
+    private static final String RELEASE_0_4_0 = "740286a3";
 
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
 
@@ -52,7 +57,7 @@ class OlderDataTest {
     private Path temporary;
 
     static List<String> commits() {
-        return List.of("9c78921", RELEASE_0_2_0, RELEASE_0_3_0);
+        return List.of("9c78921", RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0);
     }
 
     private void unpack(String commit) throws IOException {
@@ -160,7 +165,7 @@ class OlderDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0})
+    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0})
     void aDirectoryKeepsAlteredDefinitionsAndNewValueForms(String commit) throws IOException {
         unpack(commit);
         ConcordCacheManager manager = start();
@@ -169,7 +174,7 @@ class OlderDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0})
+    @ValueSource(strings = {RELEASE_0_2_0, RELEASE_0_3_0, RELEASE_0_4_0})
     void aBackupKeepsAlteredDefinitionsAndNewValueForms(String commit) throws IOException {
         unpack(commit);
         ConcordCacheManager manager = open("concord:local?cluster.name=restored");
@@ -179,10 +184,41 @@ class OlderDataTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"9c78921, 1", "09af6111, 1", "e16e0ba6, 2"})
+    @CsvSource({"9c78921, 1", "09af6111, 1", "e16e0ba6, 2", "740286a3, 3"})
     void aDirectoryKeepsItsFeatureLevel(String commit, int level) throws IOException {
         unpack(commit);
         assertThat(start().store().admin().status().featureLevel()).isEqualTo(level);
+    }
+
+    /**
+     * The soft locks last 100 years. The snapshot has that of {@code updated}, and a TTL of one minute for {@code extended};
+     * the log ends that update, and extends that TTL to 100 years.
+     */
+    @Test
+    void aDirectoryKeepsSoftLocksAndExtendedDeadlines() throws IOException {
+        unpack(RELEASE_0_4_0);
+        ConcordCache<String, Integer> cache =
+                (ConcordCache<String, Integer>) start().<String, Integer>getCache("updates");
+        assertThat(cache.get("updated")).isEqualTo(2);
+        assertThat(cache.remainingTtl("extended").orElseThrow()).isGreaterThan(Duration.ofDays(1));
+        cache.remove("updated");
+        assertThat(List.of("updated", "locked-in-snapshot", "locked-in-log"))
+                .noneMatch(cache::containsKey)
+                .filteredOn(key -> cache.beginLoad(key).store(3))
+                .containsExactly("updated");
+    }
+
+    /** The cache was created with {@code caches.named.max-entries=5000}. */
+    @Test
+    void aBoundThatWasSetByNameOutlastsADefault() throws IOException {
+        unpack(RELEASE_0_4_0);
+        ConcordCacheManager manager = open("concord:local?caches.default.max-entries=500&durability=disk&directory="
+                + temporary.resolve("directory"));
+        manager.createCache(
+                "named",
+                ConcordConfiguration.builder(String.class, Integer.class).build());
+        assertThat(requireNonNull(manager.store().cache("named")).definition().maxEntries())
+                .isEqualTo(5000);
     }
 
     /**

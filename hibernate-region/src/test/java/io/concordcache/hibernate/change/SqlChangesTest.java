@@ -8,6 +8,9 @@ import io.concordcache.hibernate.SqlChanges;
 import io.concordcache.hibernate.config.RegionSettings;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.TransactionManager;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -68,6 +71,24 @@ class SqlChangesTest extends ChangeFixture {
         assertThat(List.of(product(3).get(), byCode("a").get())).containsOnly("null");
         productsOf(3).caches("[]");
         names().caches("[]");
+    }
+
+    @Test
+    void theTriggersAndTablesOfRelease040NeedNoMigration() throws IOException {
+        open(Map.of(WATCHED, "none"), Shop.CATALOG).close();
+        try (InputStream script = getClass().getResourceAsStream("/golden/sql-changes-0.4.0.sql")) {
+            sql(new String(script.readAllBytes(), StandardCharsets.UTF_8));
+        }
+        startShop(Map.of(SCHEMA_ACTION, "validate"));
+        productsOf(1).caches("[tea]");
+        productsOf(2).caches("[rice]");
+        productsOf(3).caches("[saw]");
+
+        change("update Product set name = 'mate', category_id = 2 where id = 1");
+
+        productsOf(1).caches("[]");
+        productsOf(2).caches("[mate, rice]");
+        productsOf(3).stillHits("[saw]");
     }
 
     @Test

@@ -19,30 +19,34 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Reads the directories and a backup of a sharded 0.3.0 cluster.
+ * Reads the directories and backups of sharded clusters of 0.3.0 and 0.4.0.
  *
  * <p>Commit e16e0ba6 wrote {@code older/shards-e16e0ba6.zip}: a {@link ShardedCluster} stored 10 entries in a
  * partitioned cache, added the shard b, and stored 10 more. The home shard took its snapshot before the slots moved,
- * and b afterwards. The directories were copied while the cluster was idle but running. Never regenerate it.
+ * and b afterwards. The directories were copied while the cluster was idle but running. Commit 740286a3 wrote
+ * {@code older/shards-740286a3.zip} the same way, at feature level 3. Never regenerate them.
  *
  * <p>The same holds for {@code older/shard-move-e16e0ba6.zip}, a cache of 40 entries during its first move to b. In
  * {@code staged} the slots are frozen and copied, and there are only logs. In {@code released} the home shard has
  * released them, b has not activated them, and both have taken a snapshot.
  */
 class OlderShardsTest {
+    private static final String RELEASE_0_3_0 = "e16e0ba6";
+    private static final String RELEASE_0_4_0 = "740286a3";
+    static final List<String> COMMITS = List.of(RELEASE_0_3_0, RELEASE_0_4_0);
     private static final int ENTRIES = 20;
 
     @TempDir
     private Path temporary;
 
-    @BeforeEach
-    void unpack() throws IOException {
-        Archives.unpack(getClass(), "/older/shards-e16e0ba6.zip", temporary);
+    private void unpack(String commit) throws IOException {
+        Archives.unpack(getClass(), "/older/shards-" + commit + ".zip", temporary);
     }
 
     private CacheState recover(String member) throws IOException {
@@ -52,8 +56,10 @@ class OlderShardsTest {
         return machine.state();
     }
 
-    @Test
-    void theShardsKeepTheirTopology() throws IOException {
+    @ParameterizedTest
+    @FieldSource("COMMITS")
+    void theShardsKeepTheirTopology(String commit) throws IOException {
+        unpack(commit);
         ShardIdentity home = recover("home1").shards().identity();
         ShardIdentity added = recover("b1").shards().identity();
         assertThat(home.topology().isSettled()).isTrue();
@@ -61,8 +67,10 @@ class OlderShardsTest {
         assertThat(added.homeId()).isNotZero().isEqualTo(home.homeId());
     }
 
-    @Test
-    void eachEntryIsOnlyOnTheShardThatOwnsItsSlot() throws IOException {
+    @ParameterizedTest
+    @FieldSource("COMMITS")
+    void eachEntryIsOnlyOnTheShardThatOwnsItsSlot(String commit) throws IOException {
+        unpack(commit);
         List<CacheState> shards = List.of(recover("home1"), recover("b1"));
         long partition = Partition.idOf(shards.get(0).cache("c").id());
         assertThat(shards).allMatch(shard -> shard.size(partition) > 0);
@@ -75,6 +83,17 @@ class OlderShardsTest {
                     .map(shard -> shard.get(partition, key).value())
                     .containsExactly(TextCache.bytes("v" + i));
         }
+    }
+
+    @Test
+    void theShardsStayEnrolledForRecovery() throws IOException {
+        unpack(RELEASE_0_4_0);
+        CacheState home = recover("home1");
+        CacheState added = recover("b1");
+        assertThat(List.of(home, added)).map(CacheState::level).containsOnly(3);
+        assertThat(home.shards().registry().groups())
+                .containsOnlyKeys(Topology.HOME, added.shards().identity().shardId());
+        assertThat(added.shards().registry()).isEqualTo(home.shards().registry());
     }
 
     @Test
@@ -100,8 +119,10 @@ class OlderShardsTest {
                 .hasSize(40);
     }
 
-    @Test
-    void theBackupRestoresAPartitionedCache() throws IOException {
+    @ParameterizedTest
+    @FieldSource("COMMITS")
+    void theBackupRestoresAPartitionedCache(String commit) throws IOException {
+        unpack(commit);
         try (ShardedCluster cluster = ShardedCluster.start()) {
             CacheStore store = cluster.connect();
             Backup.restore(store, temporary.resolve("backup"), restored -> {});
