@@ -83,8 +83,6 @@
     <!-- Set by -Pcoverage. -->
     <coverage.agent/>
 
-    <!-- The jar of the previous release that japicmp compares a module with. -->
-    <api.previous>${project.artifactId}</api.previous>
     <!-- The public API: these types and their nested types. Javadoc shows it, japicmp checks it. -->
     <api>
       io.concordcache.admin.AdminServer
@@ -877,7 +875,7 @@
               <skip>${maven.deploy.skip}</skip>
               <oldVersion>
                 <file>
-                  <path>${maven.multiModuleProjectDirectory}/faults/target/previous/api/${api.previous}.jar</path>
+                  <path>${maven.multiModuleProjectDirectory}/faults/target/previous/api/${project.artifactId}.jar</path>
                 </file>
               </oldVersion>
               <newVersion>
@@ -891,11 +889,12 @@
                 <accessModifier>protected</accessModifier>
                 <includeExclusively>true</includeExclusively>
                 <includes>${api.names}</includes>
-                <!-- internal, because they return types of the shard protocol (docs/api.md) -->
+                <!-- internal, because they return internal types (docs/api.md) -->
                 <excludes>
                   <exclude>io.concordcache.raft.store.CacheStore#exportSlots(long,long,io.concordcache.raft.core.Bytes)</exclude>
                   <exclude>io.concordcache.raft.store.CacheStore#shardState()</exclude>
                   <exclude>io.concordcache.raft.store.CacheStore#slotsByShard(long)</exclude>
+                  <exclude>io.concordcache.raft.store.CacheStore#sqlChanges()</exclude>
                 </excludes>
                 <!-- The old jar is loaded with the new sibling modules, whose internal classes may have moved. -->
                 <ignoreMissingClassesByRegularExpressions>

@@ -16,8 +16,6 @@
 
   <properties>
     <module.name>io.concordcache.raft</module.name>
-    <!-- where release 0.3.0 has these types -->
-    <api.previous>concord-raft-backend</api.previous>
   </properties>
 
   <dependencies>

@@ -45,7 +45,7 @@ final class RollingUpgradeRun {
             "previous", System.getProperty("upgrade.previous.command"),
             "current", System.getProperty("upgrade.current.command")));
     private final Path output = Path.of(System.getProperty("upgrade.output"));
-    private final int previousLevel = latestLevel(Path.of(System.getProperty("upgrade.previous.backend")));
+    private final int previousLevel = latestLevel(Path.of(System.getProperty("upgrade.previous.core")));
     private final int count;
     private final long millis;
     private final int rate;

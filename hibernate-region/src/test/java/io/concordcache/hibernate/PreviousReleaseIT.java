@@ -12,6 +12,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A node of release 0.3.0, whose value tags name no database, runs beside a node of this release. */
+/** A node of an earlier release runs beside a node of this release. */
 @Tag("system")
 @Timeout(900)
 class PreviousReleaseIT {
@@ -56,25 +57,36 @@ class PreviousReleaseIT {
         }
     }
 
-    private static String previousClassPath() throws Exception {
-        Process build = new ProcessBuilder("../faults/previous", "0.3.0")
+    /** @param version empty for the previous release */
+    private static String classPathOf(String version) throws Exception {
+        Process build = new ProcessBuilder("../faults/previous", version)
                 .redirectErrorStream(true)
                 .start();
         List<String> output = build.inputReader().lines().toList();
         assertThat(build.waitFor()).as("%s", output).isZero();
         String release = output.get(output.size() - 1);
         return Stream.concat(
-                        Stream.of(
-                                release + "/api/concord-hibernate-region.jar",
-                                release + "/api/concord-raft-backend.jar"),
+                        Stream.of("hibernate-region", "raft-backend", "client", "core")
+                                .map(module -> release + "/api/concord-" + module + ".jar"),
                         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                                 .filter(entry -> !entry.matches(".*/(classes|concord-[^/]*\\.jar)")))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
     @Test
-    void eachReloadsTheOthersValuesAndSeesItsCommits() throws Exception {
-        String classPath = previousClassPath();
+    void eachSeesTheOthersCommits() throws Exception {
+        runBeside(classPathOf(""), statements -> {}); // a release may distrust the other's values
+    }
+
+    /** The value tags of 0.3.0 name no database. */
+    @Test
+    @Tag("long")
+    void besideRelease030EachAlsoReloadsTheOthersValues() throws Exception {
+        runBeside(classPathOf("0.3.0"), statements -> assertThat(statements).isEqualTo(2));
+    }
+
+    /** @param firstRead checks the number of statements of a read that finds the other release's values */
+    private static void runBeside(String classPath, IntConsumer firstRead) throws Exception {
         System.setProperty("h2.bindAddress", "127.0.0.1");
         Server database =
                 Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
@@ -89,10 +101,10 @@ class PreviousReleaseIT {
                 try {
                     UnaryOperator<String> previous = line -> ask(process, line);
                     UnaryOperator<String> current = line -> Application.apply(factory, line);
-                    assertReloaded(previous, current, "a");
-                    assertReloaded(previous, current, "b");
-                    assertReloaded(current, previous, "c");
-                    assertReloaded(current, previous, "d");
+                    firstRead.accept(writeAndRead(previous, current, "a"));
+                    firstRead.accept(writeAndRead(previous, current, "b"));
+                    firstRead.accept(writeAndRead(current, previous, "c"));
+                    firstRead.accept(writeAndRead(current, previous, "d"));
                 } finally {
                     process.destroyForcibly().waitFor();
                 }
@@ -107,11 +119,14 @@ class PreviousReleaseIT {
         return process.inputReader().lines().findFirst().orElseThrow();
     }
 
-    private static void assertReloaded(UnaryOperator<String> writer, UnaryOperator<String> reader, String name) {
+    /** Asserts that both nodes read and cache the new name. Returns the number of statements of the reader's first read. */
+    private static int writeAndRead(UnaryOperator<String> writer, UnaryOperator<String> reader, String name) {
         String names = name + "[" + name + "] ";
         assertThat(writer.apply(name)).startsWith(names);
         await().until(() -> writer.apply("").equals(names + 0));
-        assertThat(reader.apply("")).isEqualTo(names + 2);
+        String first = reader.apply("");
+        assertThat(first).startsWith(names);
         await().until(() -> reader.apply("").equals(names + 0));
+        return Integer.parseInt(first.substring(names.length()));
     }
 }

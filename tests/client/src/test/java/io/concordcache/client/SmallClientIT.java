@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,8 @@ class SmallClientIT {
     private static final Path EXAMPLE = ROOT.resolve("examples/client/src/main/java");
     private static final String MAIN = "com.example.orders.Orders";
     private static final String BACKEND = "io.concordcache:concord-raft-backend";
+    private static final String PREVIOUS = ""; // the default of faults/previous
+    private static final String LAST_WITH_GRPC_STREAMS = "0.3.0";
     private static final String[] RESULTS = {"created Order[item=tea, count=2]", "order 17 is Order[item=tea, count=2]"
     };
 
@@ -149,16 +152,42 @@ class SmallClientIT {
 
     @Test
     @Tag("system")
-    void serversStillStreamToAnOlderClient() throws Exception {
-        assertThat(run(onClassPath(client(servers.members()), MAIN, example, olderRelease()), 0))
+    void serversStreamToAClientOfThePreviousRelease() throws Exception {
+        assertThat(run(onClassPath(client(servers.members()), MAIN, example, release(PREVIOUS)), 0))
                 .contains(RESULTS);
     }
 
     @Test
     @Tag("system")
-    void anOlderServerNeedsTheArtifactThatTheErrorNames() throws Exception {
+    void runsWithAServerOfThePreviousRelease() throws Throwable {
+        withServerOf(
+                PREVIOUS,
+                older -> assertThat(run(asModule(client(older), example), 0)).contains(RESULTS));
+    }
+
+    @Test
+    @Tag("system")
+    @Tag("long")
+    void serversStillStreamToAGrpcClient() throws Exception {
+        assertThat(run(onClassPath(client(servers.members()), MAIN, example, release(LAST_WITH_GRPC_STREAMS)), 0))
+                .contains(RESULTS);
+    }
+
+    @Test
+    @Tag("system")
+    @Tag("long")
+    void aGrpcServerNeedsTheArtifactThatTheErrorNames() throws Throwable {
+        withServerOf(LAST_WITH_GRPC_STREAMS, older -> {
+            assertThat(run(asModule(client(older), example), 1)).contains("older than 0.4.0", BACKEND);
+            assertThat(run(onClassPath(client(older), MAIN, example, bundle("jcache-client"), backend()), 0))
+                    .contains(RESULTS);
+        });
+    }
+
+    private static void withServerOf(String version, ThrowingConsumer<List<Member>> test) throws Throwable {
+        List<String> command = onClassPath(secured(serverTls), "io.concordcache.server.Main", release(version));
         List<Member> older = LocalCluster.freeMembers("old");
-        List<String> command = onClassPath(secured(serverTls), "io.concordcache.server.Main", olderRelease());
+        Path home = Files.createTempDirectory(directory, "old");
         command.addAll(List.of(
                 "server",
                 "--members",
@@ -166,23 +195,21 @@ class SmallClientIT {
                 "--member",
                 "old",
                 "--directory",
-                directory.resolve("old").toString()));
-        Path log = directory.resolve("old.log");
+                home.resolve("data").toString()));
+        Path log = home.resolve("server.log");
         Process server = launch(command, log);
         try {
             await().atMost(Duration.ofMinutes(2))
                     .until(() -> !server.isAlive() || Files.readString(log).contains("serving"));
             assertThat(log).content().contains("serving");
-            assertThat(run(asModule(client(older), example), 1)).contains("older than 0.4.0", BACKEND);
-            assertThat(run(onClassPath(client(older), MAIN, example, bundle("jcache-client"), backend()), 0))
-                    .contains(RESULTS);
+            test.accept(older);
         } finally {
             server.destroyForcibly().waitFor();
         }
     }
 
-    private static String olderRelease() throws Exception {
-        List<String> output = run(List.of(ROOT.resolve("faults/previous").toString(), "0.3.0"), 0)
+    private static String release(String version) throws Exception {
+        List<String> output = run(List.of(ROOT.resolve("faults/previous").toString(), version), 0)
                 .lines()
                 .toList();
         return output.get(output.size() - 1) + "/lib/*";
