@@ -263,6 +263,17 @@ class MappingLimitationsTest {
     }
 
     @Test
+    void aPolymorphicEmbeddableCanChangeItsClass() {
+        try (SessionFactory factory = new Databases().open(cached, Owner.class, Pet.class, Fish.class)) {
+            factory.inTransaction(session -> session.persist(new Owner()));
+            factory.inTransaction(session -> session.find(Owner.class, 0L).pet = new Pet());
+
+            factory.inSession(
+                    session -> assertThat(session.find(Owner.class, 0L)).hasToString("Pet"));
+        }
+    }
+
+    @Test
     void aWriteInvalidatesEachSpellingOfAnIdentifier() {
         try (SessionFactory factory = new Databases().open(cached, Login.class)) {
             factory.inTransaction(session -> session.persist(new Login()));

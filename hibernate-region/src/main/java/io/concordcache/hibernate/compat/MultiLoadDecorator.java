@@ -45,11 +45,9 @@ public final class MultiLoadDecorator {
             List<?> ids = Arrays.asList((Object[]) arguments[0]);
             Object options = arguments[1];
             SharedSessionContractImplementor session = (SharedSessionContractImplementor) arguments[2];
+            boolean hasOption = session instanceof EventSource && Coupling.MULTI_ID_READ_ONLY.exists();
             Runnable restore = SessionInternals.applyReadOnly(
-                    session,
-                    session instanceof EventSource && Coupling.MULTI_ID_READ_ONLY.exists()
-                            ? (Boolean) Coupling.MULTI_ID_READ_ONLY.getOrNull(options, session)
-                            : null);
+                    session, hasOption ? (Boolean) Coupling.MULTI_ID_READ_ONLY.getOrNull(options, session) : null);
             try {
                 List<?> found = (List<?>)
                         Objects.requireNonNull(Proxies.proceed(invocation, listener.beforeLoad(session, entity, ids)));

@@ -30,23 +30,25 @@ public final class SkippedColumnListener implements PreUpdateEventListener {
 
     private static boolean skipsAChange(
             ManagedMappingType owner, Type[] types, @Nullable Object[] before, Object[] after) {
-        for (int i = 0; i < types.length; i++) {
+        for (int i = 0; i < owner.getNumberOfAttributeMappings(); i++) { // the types may end with a discriminator
             if (types[i].isAssociationType()
                     || LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(before[i])
+                    || LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(after[i])
                     || after[i] == before[i]) {
                 continue;
             }
             AttributeMapping attribute = owner.getAttributeMapping(i);
-            boolean isSkipped = attribute instanceof EmbeddableValuedModelPart embedded
-                            && types[i] instanceof ComponentType parts
-                            && attribute.getAttributeMetadata().isUpdatable()
-                    ? skipsAChange(
+            if (!attribute.getAttributeMetadata().isUpdatable()) {
+                if (before[i] == null || after[i] == null || !types[i].isSame(before[i], after[i])) {
+                    return true;
+                }
+            } else if (attribute instanceof EmbeddableValuedModelPart embedded
+                    && types[i] instanceof ComponentType parts
+                    && skipsAChange(
                             embedded.getEmbeddableTypeDescriptor(),
                             parts.getSubtypes(),
                             parts.getPropertyValues(before[i]),
-                            parts.getPropertyValues(after[i]))
-                    : !attribute.getAttributeMetadata().isUpdatable() && !types[i].isSame(before[i], after[i]);
-            if (isSkipped) {
+                            parts.getPropertyValues(after[i]))) {
                 return true;
             }
         }
