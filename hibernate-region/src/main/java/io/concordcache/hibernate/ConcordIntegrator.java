@@ -4,6 +4,7 @@ import io.concordcache.hibernate.compat.DeleteListenerAdapter;
 import io.concordcache.hibernate.compat.HitRepairListener;
 import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.event.EmptyCollectionListener;
 import io.concordcache.hibernate.event.InsertRefreshListener;
 import io.concordcache.hibernate.event.NaturalIdDeleteListener;
 import io.concordcache.hibernate.event.SkippedColumnListener;
@@ -53,7 +54,10 @@ public final class ConcordIntegrator implements Integrator {
         });
         EventListenerRegistry events = services.requireService(EventListenerRegistry.class);
 
-        events.prependListeners(EventType.POST_LOAD, new HitRepairListener());
+        HitRepairListener repairs = new HitRepairListener();
+        events.appendListeners(EventType.LOAD, repairs);
+        events.prependListeners(EventType.POST_LOAD, repairs);
+        events.prependListeners(EventType.INIT_COLLECTION, new EmptyCollectionListener());
         events.appendListeners(EventType.PRE_UPDATE, new SkippedColumnListener());
         events.appendListeners(EventType.REFRESH, new InsertRefreshListener());
         events.appendListeners(EventType.POST_INSERT, new WatchedInsertListener());

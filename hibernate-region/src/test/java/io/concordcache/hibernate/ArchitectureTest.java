@@ -45,8 +45,11 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("org.hibernate..internal..")
             .orShould()
-            .dependOnClassesThat()
-            .areAnnotatedWith("org.hibernate.Internal")
+            // Older versions mark Type as internal, although the SPI returns it everywhere.
+            .dependOnClassesThat(DescribedPredicate.describe(
+                    "are @Internal",
+                    type -> type.isAnnotatedWith("org.hibernate.Internal")
+                            && !type.getName().equals("org.hibernate.type.Type")))
             .orShould()
             .dependOnClassesThat()
             .haveNameMatching(

@@ -118,6 +118,8 @@ class EncodingsTest {
     @Test
     void nativeQueriesOfDateColumnsAreCached() {
         assumeFalse(Version.getVersionString().equals("8.0.0.Beta1"), "its date types cannot be looked up");
+        assumeFalse(
+                Version.getVersionString().startsWith("7.0."), "it fails for unused columns before it calls the cache");
         assertCached(session -> List.of(session.createNativeQuery("select * from Meeting", Object[].class)
                 .addScalar("created", Date.class)
                 .addScalar("onDay", StandardBasicTypes.DATE)

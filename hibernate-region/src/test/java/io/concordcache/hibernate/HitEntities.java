@@ -19,7 +19,9 @@ import jakarta.persistence.OneToOne;
 import jakarta.persistence.Version;
 import java.io.Serializable;
 import java.sql.Clob;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.OffsetTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
@@ -369,5 +371,54 @@ final class HitEntities {
     static class ByDatedKey {
         @EmbeddedId
         DatedKey id = new DatedKey(1, new Date(1_000_000));
+    }
+
+    @Entity(name = "Lap")
+    @Cache(usage = READ_WRITE)
+    static class Lap {
+        @Id
+        long id;
+
+        @Column(columnDefinition = "time(6)")
+        LocalTime moment = LocalTime.parse("01:02:03.123456");
+
+        @Override
+        public String toString() {
+            return String.valueOf(moment);
+        }
+    }
+
+    @Entity(name = "Reform")
+    @Cache(usage = READ_WRITE)
+    static class Reform {
+        @Id
+        long id;
+
+        LocalDate moment = LocalDate.parse("1582-10-10");
+
+        @Override
+        public String toString() {
+            return String.valueOf(moment);
+        }
+    }
+
+    @Entity(name = "Driver")
+    @Cache(usage = READ_WRITE)
+    static class Driver {
+        @Id
+        long id;
+
+        @OneToOne(mappedBy = "driver")
+        Licence licence;
+    }
+
+    @Entity(name = "Licence")
+    @Cache(usage = READ_WRITE)
+    static class Licence {
+        @Id
+        @OneToOne
+        Driver driver;
+
+        String grade;
     }
 }

@@ -70,6 +70,8 @@ class HitPathTest {
                         List.of(Guest.class),
                         List.of(Alarm.class),
                         List.of(Gauge.class),
+                        List.of(HitEntities.Lap.class),
+                        List.of(HitEntities.Reform.class),
                         List.of(Vehicle.class, Bike.class),
                         List.of(Holder.class, Card.class),
                         List.of(Mayor.class, Town.class)));
@@ -118,6 +120,16 @@ class HitPathTest {
                     .forEach(session::remove));
 
             factory.inTransaction(session -> assertThat(session.find(type, id)).isNull());
+        }
+    }
+
+    @Test
+    void theParentOfADerivedIdIsCached() {
+        try (SessionFactory factory = open(HitEntities.Driver.class, HitEntities.Licence.class)) {
+            factory.inTransaction(session -> session.persist(new HitEntities.Driver()));
+
+            assertThat(factory.getCache().contains(HitEntities.Driver.class, 0L))
+                    .isTrue();
         }
     }
 

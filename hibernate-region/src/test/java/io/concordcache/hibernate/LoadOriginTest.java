@@ -55,6 +55,9 @@ class LoadOriginTest {
         @ManyToOne(fetch = FetchType.LAZY)
         Author author;
 
+        @ManyToOne(fetch = FetchType.LAZY)
+        Label main;
+
         @ManyToMany
         @Cache(usage = READ_WRITE)
         List<Label> labels = new ArrayList<>();
@@ -84,7 +87,9 @@ class LoadOriginTest {
     }
 
     @Entity(name = "Colour")
-    static class Colour extends Label {}
+    static class Colour extends Label {
+        String hue;
+    }
 
     @Entity(name = "Author")
     @Cache(usage = READ_WRITE)
@@ -144,9 +149,12 @@ class LoadOriginTest {
                 remark.editor = i == 0 ? null : post.author;
                 session.persist(remark);
             }
-            Post empty = new Post();
-            empty.id = 1;
-            session.persist(empty);
+            post.main = post.labels.get(0);
+            for (int id = 1; id < 5; id++) {
+                Post empty = new Post();
+                empty.id = id;
+                session.persist(empty);
+            }
         });
     }
 
@@ -179,6 +187,7 @@ class LoadOriginTest {
         false | labels  | from Post p join fetch p.labels l where l.name = 'n0'
         false | labels  | from Post p join fetch p.labels l where l.id = 0
         false | labels  | from Post p join fetch p.labels l where type(l) = Colour
+        false | labels  | select p, treat(l as Colour) from Post p join fetch p.labels l
         false | labels  | from Post p join fetch treat(p.labels as Colour)
         false | labels  | from Post p join fetch p.labels l where exists (select 1 from Author a where a.id = l.id)
         false | labels  | select p from Post p join fetch p.labels l join Author a on a.id = l.id
@@ -243,6 +252,16 @@ class LoadOriginTest {
     }
 
     @Test
+    void aTreatOfAFetchedReferenceIsNotCached() {
+        factory.inTransaction(session -> session.createSelectionQuery(
+                        "from Post p left join fetch p.main m order by treat(m as Colour).hue", Post.class)
+                .list());
+
+        factory.inTransaction(
+                session -> assertThat(session.find(Post.class, 0L).main).isNotNull());
+    }
+
+    @Test
     void aCursorCachesItsEntitiesUnlessItIsNative() {
         factory.inTransaction(session -> {
             try (Stream<Post> posts = session.createSelectionQuery("from Post p join fetch p.labels", Post.class)
@@ -256,7 +275,7 @@ class LoadOriginTest {
         evict();
         factory.inTransaction(session -> {
             try (Stream<Post> posts = session.createNativeQuery(
-                            "select id, author_id, 'other' title from Post", Post.class)
+                            "select id, author_id, main_id, 'other' title from Post", Post.class)
                     .getResultStream()) {
                 posts.forEach(post -> Hibernate.initialize(post.words));
             }
@@ -279,7 +298,7 @@ class LoadOriginTest {
     }
 
     @Test
-    void subselectFetchingBecomesWarmWithAnEmptyCollection() {
+    void subselectFetchingBecomesWarmWithEmptyCollections() {
         Runnable page = () -> factory.inTransaction(
                 session -> titledPosts(session).forEach(post -> Hibernate.initialize(post.links)));
 

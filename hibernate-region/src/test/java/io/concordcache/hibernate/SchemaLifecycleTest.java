@@ -88,23 +88,29 @@ class SchemaLifecycleTest {
                         Map.of("hibernate.cache.concord.store", store, "hibernate.hbm2ddl.auto", "none"),
                         Item.class,
                         Part.class)) {
-            factory.inTransaction(session -> session.doWork(connection -> {
-                try (Statement statement = connection.createStatement()) {
-                    statement.execute("create table Item (id bigint primary key, name varchar(9), color varchar(9))");
-                    statement.execute(
-                            "create table Part (id bigint primary key, item bigint references Item on delete cascade)");
-                }
-            }));
-            factory.inTransaction(session -> {
-                session.persist(new Item(1, "new"));
-                session.persist(new Part());
-            });
+            execute(factory, "create table Item (id bigint primary key, name varchar(9), color varchar(9))");
+            factory.inTransaction(session -> session.persist(new Item(1, "new")));
             assertThat(factory.getCache().contains(Item.class, 1L)).isTrue();
+
+            execute(
+                    factory,
+                    "create table Part (id bigint primary key, item bigint references Item on delete cascade)");
+            execute(factory, "insert into Part values (0, 1)");
+            factory.inTransaction(
+                    session -> assertThat(session.find(Part.class, 0L)).isNotNull());
 
             factory.inTransaction(session -> session.remove(session.find(Item.class, 1L)));
             factory.inTransaction(
                     session -> assertThat(session.find(Part.class, 0L)).isNull());
         }
+    }
+
+    private static void execute(SessionFactory factory, String sql) {
+        factory.inTransaction(session -> session.doWork(connection -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(sql);
+            }
+        }));
     }
 
     static class Index {

@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
-import io.concordcache.hibernate.compat.ModelInternals;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.transaction.LoadOrigin;
@@ -26,10 +25,9 @@ import org.hibernate.persister.collection.CollectionPersister;
 import org.jspecify.annotations.Nullable;
 
 /** Caches the element identifiers or values of collections. A change removes the collection's entry. */
-final class CollectionAccess extends DomainAccess implements CollectionDataAccess {
+public final class CollectionAccess extends DomainAccess implements CollectionDataAccess {
     private static final int MAX_UNCONFIRMED = 10_000;
 
-    /** The keys that were empty after subselect fetching, and so were not cached. */
     private final Set<Bytes> unconfirmed = ConcurrentHashMap.newKeySet();
 
     <R extends BaseRegion & DomainDataRegion> CollectionAccess(R region, NavigableRole role, AccessType type) {
@@ -55,21 +53,12 @@ final class CollectionAccess extends DomainAccess implements CollectionDataAcces
         return ((RegionKey) cacheKey).id();
     }
 
-    /** Lets each transaction load one unconfirmed collection by its key, so that a page with empty collections still becomes warm. */
-    @Override
-    public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
-        Object value = super.get(session, key);
-        if (value == null
-                && unconfirmed.remove(bytes(key))
-                && TransactionSync.of(session).reads().of(region()).isFirstConfirmation()) {
-            RegionKey collection = (RegionKey) key;
-            session.getPersistenceContextInternal()
-                    .getBatchFetchQueue()
-                    .removeSubselect(session.generateEntityKey(
-                            collection.id(),
-                            Objects.requireNonNull(collection.collection()).getOwnerEntityPersister()));
-        }
-        return value;
+    /** Returns true once for a collection that was empty after subselect fetching, and so was not cached. */
+    public boolean takeUnconfirmed(
+            SharedSessionContractImplementor session, CollectionPersister collection, Object id) {
+        return !unconfirmed.isEmpty()
+                && unconfirmed.remove(
+                        bytes(generateCacheKey(id, collection, session.getFactory(), session.getTenantIdentifier())));
     }
 
     /** A setter or callback can initialize a collection while a query is still filling it or its owner. After a hit, Hibernate would fill it twice. */
@@ -99,7 +88,7 @@ final class CollectionAccess extends DomainAccess implements CollectionDataAcces
                         collection.getCacheEntryStructure().destructure(value, session.getFactory()))
                 .getState();
         if (elements.length == 0) {
-            if (origin.followsSubselect(role().name()) && ModelInternals.isKeyedByOwnerId(collection)) {
+            if (origin.followsSubselect(role().name())) {
                 if (unconfirmed.size() >= MAX_UNCONFIRMED) {
                     unconfirmed.clear();
                 }

@@ -23,7 +23,7 @@ final class EntityHitCheck {
     static boolean allows(
             SharedSessionContractImplementor session, EntityPersister entity, Object id, RegionContext context) {
         if (!(session instanceof EventSource)) {
-            return true;
+            return allowsStateless(session, session.generateEntityKey(id, entity), context);
         }
         SessionReads reads = TransactionSync.of(session).reads();
         LoadEventListener.LoadType load = reads.loadType();
@@ -58,6 +58,17 @@ final class EntityHitCheck {
                 || holder.getEntity() == null
                 || !holder.isInitialized()
                 || !lacksEagerAttribute(holder.getDescriptor(), holder.getEntity());
+    }
+
+    private static boolean allowsStateless(
+            SharedSessionContractImplementor session, EntityKey key, RegionContext context) {
+        if (SessionInternals.losesRunningQueryOnHit(session)) {
+            context.warnOnce(
+                    "The queries of stateless sessions read eager associations from the database, because this version of Hibernate would fail on a hit. Use Hibernate 7.4, or join fetch");
+            return false;
+        }
+        // Some versions keep a procedure's entities, and a hit would overwrite them.
+        return !session.getPersistenceContextInternal().containsEntity(key);
     }
 
     /** For such an entity Hibernate returns a hit instead of a proxy, but without its post-load callbacks. */

@@ -1,11 +1,16 @@
 package io.concordcache.hibernate.compat;
 
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
 import org.hibernate.Hibernate;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.Status;
 import org.hibernate.event.spi.EventSource;
+import org.hibernate.event.spi.LoadEvent;
+import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.event.spi.PostLoadEvent;
 import org.hibernate.event.spi.PostLoadEventListener;
 import org.hibernate.persister.entity.EntityPersister;
@@ -16,7 +21,26 @@ import org.hibernate.type.EntityType;
 import org.hibernate.type.Type;
 
 /** Gives a cached entity what Hibernate gives only to one that is loaded without a cache. Thread-safe. */
-public final class HitRepairListener implements PostLoadEventListener {
+public final class HitRepairListener implements LoadEventListener, PostLoadEventListener {
+    /** The proxies whose rows Hibernate has looked for in vain. */
+    private final Set<LazyInitializer> absent =
+            Collections.newSetFromMap(Collections.synchronizedMap(new WeakHashMap<>()));
+
+    /** Must follow the listener that loads. */
+    @Override
+    public void onLoad(LoadEvent event, LoadEventListener.LoadType type) {
+        if (type == INTERNAL_LOAD_NULLABLE && event.getResult() == null) {
+            EventSource session = event.getSession();
+            EntityPersister target =
+                    session.getFactory().getMappingMetamodel().getEntityDescriptor(event.getEntityClassName());
+            LazyInitializer proxy = HibernateProxy.extractLazyInitializer(session.getPersistenceContextInternal()
+                    .getProxy(session.generateEntityKey(event.getEntityId(), target)));
+            if (proxy != null) {
+                absent.add(proxy);
+            }
+        }
+    }
+
     @Override
     public void onPostLoad(PostLoadEvent event) {
         EntityPersister persister = event.getPersister();
@@ -56,7 +80,7 @@ public final class HitRepairListener implements PostLoadEventListener {
     }
 
     /** With batch fetching, Hibernate gives a cached entity a proxy before it knows whether an optional target exists. */
-    private static void dropProxiesOfAbsentRows(Object entity, EntityEntry entry, EventSource session) {
+    private void dropProxiesOfAbsentRows(Object entity, EntityEntry entry, EventSource session) {
         EntityPersister persister = entry.getPersister();
         Type[] types = persister.getPropertyTypes();
         for (int i = 0; i < types.length; i++) {
@@ -67,9 +91,7 @@ public final class HitRepairListener implements PostLoadEventListener {
                             .isBatchLoadable()
                     && Hibernate.isPropertyInitialized(entity, persister.getPropertyNames()[i])) {
                 LazyInitializer proxy = HibernateProxy.extractLazyInitializer(persister.getValue(entity, i));
-                if (proxy != null
-                        && proxy.isUninitialized()
-                        && session.immediateLoad(proxy.getEntityName(), proxy.getInternalIdentifier()) == null) {
+                if (proxy != null && proxy.isUninitialized() && absent.contains(proxy)) {
                     persister.setValue(entity, i, null);
                     if (entry.getLoadedState() != null) {
                         entry.getLoadedState()[i] = null;

@@ -19,6 +19,7 @@ import org.hibernate.sql.ast.tree.from.TableGroup;
 import org.hibernate.sql.ast.tree.from.TableGroupJoin;
 import org.hibernate.sql.ast.tree.from.TableReference;
 import org.hibernate.sql.ast.tree.from.TableReferenceJoin;
+import org.hibernate.sql.ast.tree.from.UnionTableReference;
 import org.hibernate.sql.ast.tree.predicate.ComparisonPredicate;
 import org.hibernate.sql.ast.tree.predicate.FilterPredicate;
 import org.hibernate.sql.ast.tree.predicate.Junction;
@@ -157,15 +158,30 @@ final class JoinNode {
         }
         List<?> ownTables =
                 List.of(target.getEntityMappingType().getEntityPersister().getQuerySpaces());
-        return isPruned()
+        return (isPruned() && !namesAllClasses(target.getEntityMappingType()))
                 || group.getTableReferenceJoins().stream()
-                        .anyMatch(each -> each.getJoinType() != SqlAstJoinType.LEFT
-                                && !ownTables.contains(
-                                        each.getJoinedTableReference().getTableId()));
+                        .anyMatch(each -> !conjuncts(each.getPredicate()).allMatch(JoinNode::isOnColumn)
+                                || (each.getJoinType() != SqlAstJoinType.LEFT
+                                        && !ownTables.contains(
+                                                each.getJoinedTableReference().getTableId())));
     }
 
+    /** Returns whether the subquery that replaces the table has the table or the discriminator value of each concrete class. */
+    private boolean namesAllClasses(EntityMappingType type) {
+        NamedTableReference table = (NamedTableReference) group.getPrimaryTableReference();
+        List<String> tokens = List.of(table.getTableExpression().split("[\\s(),=]+", -1));
+        return !tokens.contains("not")
+                && Stream.concat(Stream.of(type), type.getSubMappingTypes().stream())
+                        .filter(each -> !each.isAbstract())
+                        .map(each -> table instanceof UnionTableReference
+                                ? each.getMappedTableDetails().getTableName()
+                                : String.valueOf(each.getDiscriminatorSQLValue()))
+                        .allMatch(tokens::contains);
+    }
+
+    /** Returns whether Hibernate has replaced the table by a subquery for some classes of a hierarchy. */
     private boolean isPruned() {
         return group.getPrimaryTableReference() instanceof NamedTableReference table
-                && !table.getTableExpression().equals(table.getTableId());
+                && !table.containsAffectedTableName(table.getTableExpression());
     }
 }

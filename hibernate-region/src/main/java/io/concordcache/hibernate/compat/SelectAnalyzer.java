@@ -11,7 +11,9 @@ import org.hibernate.metamodel.CollectionClassification;
 import org.hibernate.metamodel.mapping.EntityMappingType;
 import org.hibernate.metamodel.mapping.PluralAttributeMapping;
 import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.expression.ColumnReference;
+import org.hibernate.sql.ast.tree.expression.FunctionExpression;
 import org.hibernate.sql.ast.tree.from.QueryPartTableReference;
 import org.hibernate.sql.ast.tree.from.TableGroup;
 import org.hibernate.sql.ast.tree.predicate.InSubQueryPredicate;
@@ -151,8 +153,16 @@ final class SelectAnalyzer {
         if (first == null) {
             return !isOrdered;
         }
-        return first.getSortExpression() instanceof ColumnReference
+        return isOnColumns(first.getSortExpression())
                 && (!isOrdered || AliasCollector.of(first).mayReferTo(JoinNode.aliases(node.collectionTables())));
+    }
+
+    private static boolean isOnColumns(SqlAstNode expression) {
+        return expression instanceof ColumnReference
+                || (expression instanceof FunctionExpression function
+                        && function.getArguments().size() == 1
+                        && Set.of("lower", "upper").contains(function.getFunctionName())
+                        && isOnColumns(function.getArguments().get(0)));
     }
 
     private Coverage coverageOfComplete(JoinNode node, CollectionPersister collection) {

@@ -4,11 +4,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
+import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.internal.DefaultInitializeCollectionEventListener;
 import org.hibernate.event.spi.AbstractEvent;
+import org.hibernate.persister.collection.CollectionPersister;
 import org.jspecify.annotations.Nullable;
 
 /** Answers questions about a session and its connection for which there is no stable SPI. */
@@ -65,5 +68,18 @@ public final class SessionInternals {
         return entry == null
                 ? entities.containsDeletedUnloadedEntityKey(key)
                 : entry.getStatus().isDeletedOrGone();
+    }
+
+    /** Initializes a collection for which its loader has found no rows. */
+    public static void completeIfEmpty(
+            SharedSessionContractImplementor session, PersistentCollection<?> collection, CollectionPersister role) {
+        DefaultInitializeCollectionEventListener.handlePotentiallyEmptyCollection(
+                collection, session.getPersistenceContextInternal(), collection.getKey(), role);
+    }
+
+    /** Returns whether a hit would make a stateless session forget the query that it is reading. */
+    public static boolean losesRunningQueryOnHit(SharedSessionContractImplementor stateless) {
+        return !stateless.getPersistenceContextInternal().getLoadContexts().isLoadingFinished()
+                && !HibernateVersion.isAtLeast(7, 4);
     }
 }

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 
 /**
  * Asks the database for its identity and schema. If that is not possible at startup, later uses of the cache trigger it in the background, so that no
- * session waits for a second connection. Tables that are created later are read when a session writes. Thread-safe.
+ * session waits for a second connection. Tables that are created later are read when a session uses them. Thread-safe.
  */
 public final class DatabaseProbe {
     private static final Logger LOG = Log.of(DatabaseProbe.class);
@@ -37,7 +37,7 @@ public final class DatabaseProbe {
     private final SessionFactoryImplementor factory;
     private final CacheMapping mapping;
     private final boolean isAmbiguous;
-    /** The unknown tables that a write has looked for. */
+    /** The unknown tables that a statement has looked for. */
     private final Set<String> sought = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean isRunning = new AtomicBoolean();
@@ -99,7 +99,7 @@ public final class DatabaseProbe {
                         .collect(Collectors.toSet()));
     }
 
-    /** Makes the next write read the tables again, because Hibernate has created or altered them. */
+    /** Makes the next statement read the tables again, because Hibernate has created or altered them. */
     public synchronized void forgetTables() {
         DatabaseSchema known = schema;
         if (known != null) {
@@ -107,6 +107,17 @@ public final class DatabaseProbe {
                     new DatabaseSchema(known.cascades(), Map.of(), emptySchema().unknownTables());
             sought.clear();
             nextAttemptNanos = System.nanoTime();
+        }
+    }
+
+    /** Looks for an unknown table before its first query, because a cascade can reach its cached rows before any session writes it. */
+    public void beforeRead(@Nullable Set<String> spaces, SharedSessionContractImplementor session) {
+        DatabaseSchema known = schema;
+        if (known != null && spaces != null && !known.unknownTables().isEmpty()) {
+            spaces.stream()
+                    .map(SqlNames::normalize)
+                    .filter(table -> known.unknownTables().contains(table) && !sought.contains(table))
+                    .forEach(table -> beforeWrite(table, session));
         }
     }
 

@@ -10,8 +10,6 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.Year;
 import java.time.ZoneId;
-import java.time.temporal.ChronoField;
-import java.time.temporal.Temporal;
 import java.util.Currency;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +25,10 @@ public record ColumnType(int code, int size, int scale) {
     public static final ColumnType UNKNOWN = new ColumnType(Types.NULL, 0, 0);
 
     private static final int NANO_DIGITS = 9;
+    private static final int MILLI_DIGITS = 3;
+    private static final int FIRST_YEAR = 1901;
+    private static final int LAST_YEAR = 9999;
+    private static final Instant LAST_INSTANT = Instant.parse("9999-12-31T00:00:00Z");
     private static final int FLOAT_BITS = 24;
     private static final int DOUBLE_BITS = 53;
     private static final int DOUBLE_DIGITS = 15;
@@ -51,13 +53,15 @@ public record ColumnType(int code, int size, int scale) {
         return switch (code) {
             case Types.NUMERIC, Types.DECIMAL ->
                 value instanceof BigDecimal decimal ? decimal.scale() == scale : isOneOf(INTEGERS, value);
-            case Types.TIMESTAMP, Types.TIMESTAMP_WITH_TIMEZONE, Types.TIME ->
-                (value instanceof Instant || value instanceof LocalDateTime || value instanceof LocalTime)
-                        && BigDecimal.valueOf(((Temporal) value).get(ChronoField.NANO_OF_SECOND), NANO_DIGITS)
-                                        .stripTrailingZeros()
-                                        .scale()
-                                <= scale;
-            case Types.DATE -> value instanceof LocalDate;
+            case Types.TIMESTAMP, Types.TIMESTAMP_WITH_TIMEZONE ->
+                (value instanceof Instant instant
+                                && !instant.isBefore(Instant.EPOCH)
+                                && instant.isBefore(LAST_INSTANT)
+                                && preservesTimestamp(LocalDateTime.ofInstant(instant, ZoneId.systemDefault())))
+                        || (value instanceof LocalDateTime time && preservesTimestamp(time));
+            case Types.TIME ->
+                value instanceof LocalTime time && fractionalDigits(time) <= Math.min(scale, MILLI_DIGITS);
+            case Types.DATE -> value instanceof LocalDate date && isOrdinary(date.atTime(LocalTime.NOON));
             case Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT -> isOneOf(INTEGERS, value);
             case Types.BOOLEAN, Types.BIT -> value instanceof Boolean;
             case Types.CHAR, Types.NCHAR ->
@@ -72,6 +76,23 @@ public record ColumnType(int code, int size, int scale) {
             case Types.OTHER -> value instanceof UUID || value instanceof Enum;
             default -> false;
         };
+    }
+
+    private boolean preservesTimestamp(LocalDateTime time) {
+        return fractionalDigits(time.toLocalTime()) <= scale && isOrdinary(time);
+    }
+
+    private static int fractionalDigits(LocalTime time) {
+        return BigDecimal.valueOf(time.getNano(), NANO_DIGITS)
+                .stripTrailingZeros()
+                .scale();
+    }
+
+    /** Values pass through the types of {@code java.sql}, which have another calendar, and the gaps and overlaps of the JVM's time zone. */
+    private static boolean isOrdinary(LocalDateTime time) {
+        return time.getYear() >= FIRST_YEAR
+                && time.getYear() <= LAST_YEAR
+                && ZoneId.systemDefault().getRules().getTransition(time) == null;
     }
 
     /** Databases cut off surplus spaces, and drivers replace unpaired surrogates. */

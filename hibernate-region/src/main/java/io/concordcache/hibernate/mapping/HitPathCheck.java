@@ -5,6 +5,7 @@ import java.sql.Blob;
 import java.sql.Clob;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
@@ -45,8 +46,8 @@ public final class HitPathCheck {
                     .findFirst()
                     .orElse(null);
         }
-        if (value instanceof OneToOne reference && !isFoundByOwnerId(reference, owner, metadata)) {
-            return "a hit would look for the target of this one-to-one by the wrong key. Remove this side, or join by primary keys of one type";
+        if (value instanceof OneToOne reference && !isFoundByOwnerId(property, reference, owner, metadata)) {
+            return "a hit would look for the target of this one-to-one by the wrong key. Remove this side, or join by the id, with @MapsId if both share it";
         }
         String sql = Bindings.expressions(Stream.of(value));
         return WINDOW.matcher(sql).find() && !SqlNames.words(sql).contains("select")
@@ -55,7 +56,8 @@ public final class HitPathCheck {
     }
 
     /** Cached state has nothing for a one-to-one without a column. Hibernate takes the owner's id as the target's id or foreign key. */
-    private static boolean isFoundByOwnerId(OneToOne reference, PersistentClass owner, Metadata metadata) {
+    private static boolean isFoundByOwnerId(
+            Property property, OneToOne reference, PersistentClass owner, Metadata metadata) {
         PersistentClass target = Bindings.target(metadata, reference);
         if (target == null || Bindings.isOneToOneWithState(reference)) {
             return true;
@@ -64,6 +66,16 @@ public final class HitPathCheck {
                 ? target.getIdentifier()
                 : target.getRecursiveProperty(reference.getReferencedPropertyName())
                         .getValue();
+        // Hibernate also finds a target whose only @Id is the other side, but would then remove it twice as an orphan.
+        if (key instanceof Component id
+                && id.isEmbedded()
+                && id.getPropertySpan() == 1
+                && id.getProperty(0).getValue() instanceof ToOne
+                && Objects.equals(
+                        id.getComponentClassName(), target.getRootClass().getClassName())
+                && !property.getCascadeStyle().hasOrphanDelete()) {
+            key = id.getProperty(0).getValue();
+        }
         return key instanceof ToOne back
                 ? back.isReferenceToPrimaryKey()
                 : key.getType().getReturnedClass()

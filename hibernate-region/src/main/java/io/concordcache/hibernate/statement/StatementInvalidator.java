@@ -102,7 +102,8 @@ public final class StatementInvalidator implements StatementListener {
         });
     }
 
-    private static Runnable beforeQuery(ExecutionContext execution, JdbcOperationQuery query) {
+    private Runnable beforeQuery(ExecutionContext execution, JdbcOperationQuery query) {
+        context.database().beforeRead(query.getAffectedTableNames(), execution.getSession());
         TransactionSync transaction = TransactionSync.of(execution.getSession());
         return inOrder(
                 transaction.origin().beginQuery(query.getSqlString(), GeneratedSelect.shapeOf(query, execution)),

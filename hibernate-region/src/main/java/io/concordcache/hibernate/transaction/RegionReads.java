@@ -26,7 +26,6 @@ public final class RegionReads {
     private long misses;
     private long roundTrips;
     private boolean isVerified;
-    private boolean hasConfirmed;
 
     RegionReads() {}
 
@@ -74,13 +73,6 @@ public final class RegionReads {
     public boolean isFirstVerification() {
         boolean isFirst = !isVerified;
         isVerified = true;
-        return isFirst;
-    }
-
-    /** Returns true once: the transaction then spends a statement to confirm that a collection is empty. */
-    public boolean isFirstConfirmation() {
-        boolean isFirst = !hasConfirmed;
-        hasConfirmed = true;
         return isFirst;
     }
 }
