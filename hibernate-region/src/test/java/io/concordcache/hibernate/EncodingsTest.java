@@ -117,10 +117,14 @@ class EncodingsTest {
 
     @Test
     void nativeQueriesOfDateColumnsAreCached() {
-        assumeFalse(Version.getVersionString().equals("8.0.0.Beta1"), "its date types cannot be looked up");
         assumeFalse(
-                Version.getVersionString().startsWith("7.0."), "it fails for unused columns before it calls the cache");
-        assertCached(session -> List.of(session.createNativeQuery("select * from Meeting", Object[].class)
+                Version.getVersionString().matches("7\\.3\\..*|8\\.0\\.0\\.Beta1"),
+                "its date types cannot be looked up");
+        // With unused columns, Hibernate 7.0 and 7.1 fail before they call the cache.
+        String columns = Version.getVersionString().matches("7\\.[01]\\..*")
+                ? "created, onDay, atTime, changed, reminder, deadline"
+                : "*";
+        assertCached(session -> List.of(session.createNativeQuery("select " + columns + " from Meeting", Object[].class)
                 .addScalar("created", Date.class)
                 .addScalar("onDay", StandardBasicTypes.DATE)
                 .addScalar("atTime", StandardBasicTypes.TIME)

@@ -38,6 +38,9 @@ final class EntityHitCheck {
                             + " reads the database, because the entity is its own identifier, which a hit would not fill. Use @IdClass or @EmbeddedId");
             return false;
         }
+        if (load != null && !entity.getBytecodeEnhancementMetadata().isEnhancedForLazyLoading()) {
+            return true;
+        }
         EntityKey key = session.generateEntityKey(id, entity);
         EntityHolder holder = session.getPersistenceContextInternal().getEntityHolder(key);
         if (load == null && reads.multiLoad() != null) {

@@ -26,6 +26,9 @@ public final class HitRepairListener implements LoadEventListener, PostLoadEvent
     private final Set<LazyInitializer> absent =
             Collections.newSetFromMap(Collections.synchronizedMap(new WeakHashMap<>()));
 
+    /** Spares most applications the search for such proxies. */
+    private volatile boolean hasSeenAbsent;
+
     /** Must follow the listener that loads. */
     @Override
     public void onLoad(LoadEvent event, LoadEventListener.LoadType type) {
@@ -37,6 +40,7 @@ public final class HitRepairListener implements LoadEventListener, PostLoadEvent
                     .getProxy(session.generateEntityKey(event.getEntityId(), target)));
             if (proxy != null) {
                 absent.add(proxy);
+                hasSeenAbsent = true;
             }
         }
     }
@@ -49,6 +53,9 @@ public final class HitRepairListener implements LoadEventListener, PostLoadEvent
         }
         EventSource session = event.getSession();
         PersistenceContext entities = session.getPersistenceContextInternal();
+        if (persister.isMutable() && !entities.isDefaultReadOnly() && !hasSeenAbsent) {
+            return;
+        }
         Object entity = event.getEntity();
         EntityEntry entry = entities.getEntry(entity);
         if (entry == null) {

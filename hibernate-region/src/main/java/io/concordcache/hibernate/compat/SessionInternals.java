@@ -3,9 +3,11 @@ package io.concordcache.hibernate.compat;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Map;
 import java.util.Objects;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.EntityHolder;
 import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -79,7 +81,13 @@ public final class SessionInternals {
 
     /** Returns whether a hit would make a stateless session forget the query that it is reading. */
     public static boolean losesRunningQueryOnHit(SharedSessionContractImplementor stateless) {
-        return !stateless.getPersistenceContextInternal().getLoadContexts().isLoadingFinished()
-                && !HibernateVersion.isAtLeast(7, 4);
+        PersistenceContext entities = stateless.getPersistenceContextInternal();
+        if (entities.isLoadFinished() || HibernateVersion.isAtLeast(7, 4)) {
+            return false;
+        }
+        // A procedure's rows have no load context.
+        Map<EntityKey, EntityHolder> holders = entities.getEntityHoldersByKey();
+        return !entities.getLoadContexts().isLoadingFinished()
+                || (holders != null && holders.values().stream().anyMatch(each -> each.getEntityInitializer() != null));
     }
 }
