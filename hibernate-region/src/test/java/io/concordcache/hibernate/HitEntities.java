@@ -41,6 +41,8 @@ import org.hibernate.annotations.FetchMode;
 import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.JdbcTypeCode;
+import org.hibernate.annotations.NaturalId;
+import org.hibernate.annotations.NaturalIdCache;
 import org.hibernate.annotations.NotFound;
 import org.hibernate.annotations.NotFoundAction;
 import org.hibernate.type.SqlTypes;
@@ -420,5 +422,16 @@ final class HitEntities {
         Driver driver;
 
         String grade;
+    }
+
+    @Entity(name = "Slot")
+    @Cache(usage = READ_WRITE)
+    @NaturalIdCache
+    static class Slot {
+        @Id
+        long id;
+
+        @NaturalId
+        LocalDateTime begins = LocalDateTime.parse("2020-01-01T10:00:00.123456789");
     }
 }

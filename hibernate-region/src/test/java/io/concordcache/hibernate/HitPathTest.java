@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 import org.hibernate.CacheMode;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.query.SelectionQuery;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +131,17 @@ class HitPathTest {
 
             assertThat(factory.getCache().contains(HitEntities.Driver.class, 0L))
                     .isTrue();
+        }
+    }
+
+    @Test
+    @SuppressWarnings({"deprecation", "removal"}) // Hibernate 6.6 has no alternative
+    void aRoundedNaturalIdIsNotFoundByTheWrittenValue() {
+        HitEntities.Slot slot = new HitEntities.Slot();
+        try (SessionFactory factory = openWith(slot)) {
+            factory.inTransaction(session -> assertThat(
+                            session.bySimpleNaturalId(HitEntities.Slot.class).load(slot.begins))
+                    .isNull());
         }
     }
 
@@ -242,12 +254,15 @@ class HitPathTest {
             factory.inTransaction(
                     session -> assertThat(session.find(Note.class, 0L).created).isNotNull());
 
-            factory.inTransaction(session ->
-                    session.createNativeQuery("select id, version, title, created, 'masked' body from Note", Note.class)
-                            .getSingleResult()
-                            .title = "third");
-            factory.inTransaction(
-                    session -> assertThat(session.find(Note.class, 0L).body).isEqualTo("old"));
+            for (CacheMode mode : List.of(CacheMode.NORMAL, CacheMode.IGNORE)) {
+                factory.inTransaction(session -> {
+                    SelectionQuery<Note> masked = session.createNativeQuery(
+                            "select id, version, title, created, 'masked' body from Note", Note.class);
+                    masked.setCacheMode(mode).getSingleResult().title = mode.name();
+                });
+                factory.inTransaction(
+                        session -> assertThat(session.find(Note.class, 0L).body).isEqualTo("old"));
+            }
         }
     }
 

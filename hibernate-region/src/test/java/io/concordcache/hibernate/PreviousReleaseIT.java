@@ -12,7 +12,6 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -74,19 +73,18 @@ class PreviousReleaseIT {
     }
 
     @Test
-    void eachSeesTheOthersCommits() throws Exception {
-        runBeside(classPathOf(""), statements -> {}); // a release may distrust the other's values
+    void eachReloadsTheOthersValuesAndSeesItsCommits() throws Exception {
+        runBeside(classPathOf(""));
     }
 
     /** The value tags of 0.3.0 name no database. */
     @Test
     @Tag("long")
     void besideRelease030EachAlsoReloadsTheOthersValues() throws Exception {
-        runBeside(classPathOf("0.3.0"), statements -> assertThat(statements).isEqualTo(2));
+        runBeside(classPathOf("0.3.0"));
     }
 
-    /** @param firstRead checks the number of statements of a read that finds the other release's values */
-    private static void runBeside(String classPath, IntConsumer firstRead) throws Exception {
+    private static void runBeside(String classPath) throws Exception {
         System.setProperty("h2.bindAddress", "127.0.0.1");
         Server database =
                 Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
@@ -101,10 +99,10 @@ class PreviousReleaseIT {
                 try {
                     UnaryOperator<String> previous = line -> ask(process, line);
                     UnaryOperator<String> current = line -> Application.apply(factory, line);
-                    firstRead.accept(writeAndRead(previous, current, "a"));
-                    firstRead.accept(writeAndRead(previous, current, "b"));
-                    firstRead.accept(writeAndRead(current, previous, "c"));
-                    firstRead.accept(writeAndRead(current, previous, "d"));
+                    assertReloaded(previous, current, "a");
+                    assertReloaded(previous, current, "b");
+                    assertReloaded(current, previous, "c");
+                    assertReloaded(current, previous, "d");
                 } finally {
                     process.destroyForcibly().waitFor();
                 }
@@ -119,14 +117,11 @@ class PreviousReleaseIT {
         return process.inputReader().lines().findFirst().orElseThrow();
     }
 
-    /** Asserts that both nodes read and cache the new name. Returns the number of statements of the reader's first read. */
-    private static int writeAndRead(UnaryOperator<String> writer, UnaryOperator<String> reader, String name) {
+    private static void assertReloaded(UnaryOperator<String> writer, UnaryOperator<String> reader, String name) {
         String names = name + "[" + name + "] ";
         assertThat(writer.apply(name)).startsWith(names);
         await().until(() -> writer.apply("").equals(names + 0));
-        String first = reader.apply("");
-        assertThat(first).startsWith(names);
+        assertThat(reader.apply("")).isEqualTo(names + 2);
         await().until(() -> reader.apply("").equals(names + 0));
-        return Integer.parseInt(first.substring(names.length()));
     }
 }

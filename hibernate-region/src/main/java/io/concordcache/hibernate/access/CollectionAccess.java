@@ -88,7 +88,7 @@ public final class CollectionAccess extends DomainAccess implements CollectionDa
                         collection.getCacheEntryStructure().destructure(value, session.getFactory()))
                 .getState();
         if (elements.length == 0) {
-            if (origin.followsSubselect(role().name())) {
+            if (origin.followsSubselect(role().name()) && key.isCacheable() && isReadable(session, key.bytes(), null)) {
                 if (unconfirmed.size() >= MAX_UNCONFIRMED) {
                     unconfirmed.clear();
                 }

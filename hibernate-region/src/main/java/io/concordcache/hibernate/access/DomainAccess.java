@@ -189,6 +189,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             @Nullable Object version,
             boolean minimalPutOverride) {
         TransactionSync transaction = TransactionSync.of(session);
+        // Comes first, because the session must remember untrusted state in an outage too.
+        boolean mayCache = equalsLoadById(session, (RegionKey) key, value)
+                && !transaction.locks().hasPending();
         if (!storesValues() || !region.isUsable() || isBypassedBy(session, ((RegionKey) key).entity())) {
             return false;
         }
@@ -201,13 +204,12 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         }
         // Hibernate 6.6 has no CacheMode.isRefreshEnabled.
         if (session.getCacheMode().getJpaStoreMode() == CacheStoreMode.REFRESH) {
-            return refresh(transaction, bytes(key), mayCacheLoad(session, (RegionKey) key, value) ? value : null);
+            return refresh(transaction, bytes(key), mayCache ? value : null);
         }
         // Hibernate 6.6 does not pass the minimal-puts setting when it loads entities.
         boolean isMinimal = minimalPutOverride
                 || session.getFactory().getSessionFactoryOptions().isMinimalPutsEnabled();
-        if (!mayCacheLoad(session, (RegionKey) key, value)
-                || (isMinimal && region.reader().containsLocally(bytes(key), tag.get()))) {
+        if (!mayCache || (isMinimal && region.reader().containsLocally(bytes(key), tag.get()))) {
             return false;
         }
         Bytes state = context().values().write(region.getName(), tag.get(), value);
@@ -218,11 +220,6 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     private boolean send(TransactionSync transaction, Bytes state, BooleanSupplier sending) {
         return isWatched() ? transaction.reads().sendAfterCommit(state, sending) : sending.getAsBoolean();
-    }
-
-    private boolean mayCacheLoad(SharedSessionContractImplementor session, RegionKey key, Object value) {
-        return equalsLoadById(session, key, value)
-                && !TransactionSync.of(session).locks().hasPending();
     }
 
     /** Returns whether the value that the session has just loaded is known to equal that of the role's own loader. */

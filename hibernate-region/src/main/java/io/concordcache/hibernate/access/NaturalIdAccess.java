@@ -2,6 +2,7 @@ package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.config.LockFailurePolicy;
+import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -66,7 +67,7 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
 
     @Override
     public boolean afterInsert(SharedSessionContractImplementor session, Object key, Object value) {
-        return cachesWrites() && fill(session, key, value);
+        return cachesWrites() && fill(session, key, ifExact(key, value));
     }
 
     @Override
@@ -77,7 +78,7 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
     @Override
     public boolean afterUpdate(
             SharedSessionContractImplementor session, Object key, Object value, @Nullable SoftLock lock) {
-        return fill(session, key, value);
+        return fill(session, key, ifExact(key, value));
     }
 
     /**
@@ -97,5 +98,9 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
             }
             LOG.debug("Evicting a natural id failed; relying on the transaction's soft lock", e);
         }
+    }
+
+    private static @Nullable Object ifExact(Object key, Object id) {
+        return ColumnType.mayRound(((RegionKey) key).id()) ? null : id;
     }
 }

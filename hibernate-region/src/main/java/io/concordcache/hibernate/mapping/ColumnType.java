@@ -10,10 +10,16 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.Year;
 import java.time.ZoneId;
+import java.time.temporal.ChronoField;
+import java.time.temporal.Temporal;
+import java.util.Arrays;
+import java.util.Calendar;
 import java.util.Currency;
+import java.util.Date;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The type of a column, as {@link java.sql.DatabaseMetaData#getColumns} reports it.
@@ -44,9 +50,19 @@ public record ColumnType(int code, int size, int scale) {
             Enum.class,
             Year.class);
 
+    private static final List<Class<?>> FRACTIONAL =
+            List.of(Temporal.class, Date.class, Calendar.class, BigDecimal.class, Double.class, Float.class);
+
     /** The types that Hibernate stores as a name. */
     private static final List<Class<?>> NAMES =
             List.of(UUID.class, Locale.class, Currency.class, ZoneId.class, URL.class, Class.class);
+
+    /** Returns whether a key's part is of a type that columns round. A row is then not found by the value that was written. */
+    public static boolean mayRound(@Nullable Object value) {
+        return value instanceof Object[] parts
+                ? Arrays.stream(parts).anyMatch(ColumnType::mayRound)
+                : value != null && !(value instanceof LocalDate) && isOneOf(FRACTIONAL, value);
+    }
 
     /** Returns whether the column certainly returns this value unchanged: not rounded, padded or in another time zone. */
     boolean preserves(Object value) {
@@ -83,7 +99,7 @@ public record ColumnType(int code, int size, int scale) {
     }
 
     private static int fractionalDigits(LocalTime time) {
-        return BigDecimal.valueOf(time.getNano(), NANO_DIGITS)
+        return BigDecimal.valueOf(time.get(ChronoField.NANO_OF_SECOND), NANO_DIGITS)
                 .stripTrailingZeros()
                 .scale();
     }

@@ -2,10 +2,6 @@ package io.concordcache.hibernate.mapping;
 
 import io.concordcache.hibernate.compat.ModelInternals;
 import io.concordcache.hibernate.compat.MutationType;
-import java.math.BigDecimal;
-import java.time.temporal.Temporal;
-import java.util.Calendar;
-import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -98,7 +94,6 @@ public interface WrittenStateCheck {
                 && (entity.getDiscriminator().hasFormula() || !entity.isDiscriminatorInsertable());
     }
 
-    /** A row whose identifier the database rounds is not found by the written one. */
     private static WrittenStateCheck ofIdentifier(Value id, PersistentClass entity) {
         if (id instanceof Component component && component.getTypeName() == null) {
             return allOf(component.getProperties().stream()
@@ -109,10 +104,8 @@ public interface WrittenStateCheck {
             return (state, columns) -> true;
         }
         String name = columnName(id, entity);
-        return (state, columns) -> !(state instanceof Temporal
-                        || state instanceof Date
-                        || state instanceof Calendar
-                        || state instanceof BigDecimal)
+        return (state, columns) -> state == null
+                || !ColumnType.mayRound(state)
                 || columns.getOrDefault(name, ColumnType.UNKNOWN).preserves(state);
     }
 

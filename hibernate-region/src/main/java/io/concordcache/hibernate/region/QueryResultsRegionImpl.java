@@ -72,7 +72,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             counters().miss();
             return null;
         }
-        TransactionSync.of(session).origin().onCachedResult();
+        TransactionSync.of(session).origin().onUnofferedRows();
         if (query == null) {
             countHit(isLocal);
         } else {

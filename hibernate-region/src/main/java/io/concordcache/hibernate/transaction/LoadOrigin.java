@@ -66,6 +66,9 @@ public final class LoadOrigin {
         Source started = new Source(sql, shape);
         running = started;
         ended = null;
+        if (!session.getCacheMode().isPutEnabled()) {
+            onUnofferedRows();
+        }
         return () -> {
             running = outer;
             ended = started;
@@ -163,8 +166,8 @@ public final class LoadOrigin {
         return !distrusted.contains(rootName) && !distrusted.contains(ALL_ENTITIES);
     }
 
-    /** Notes that the running query may be served from the query cache, whose entities Hibernate does not offer to their regions. */
-    public void onCachedResult() {
+    /** Notes that Hibernate does not offer the running query's entities to their regions, as for a result from the query cache. */
+    public void onUnofferedRows() {
         if (running == null || running.shape == null) {
             distrusted.add(ALL_ENTITIES);
         } else {
