@@ -98,11 +98,12 @@ class HitPathTest {
     }
 
     @Test
-    void eachBypassedEntityIsReportedOnce() throws ReflectiveOperationException {
+    void eachLimitationIsReportedOnce() throws ReflectiveOperationException {
         try (LogLines log = new LogLines("io.concordcache")) {
-            MappingLimitationsTest.assertSameAnswers(Coded.class, Holder.class, Card.class, Ranked.class);
+            MappingLimitationsTest.assertSameAnswers(
+                    Coded.class, Holder.class, Card.class, Ranked.class, Mayor.class, Town.class);
 
-            assertThat(List.of("$Coded ", "Holder.card", "Ranked.place"))
+            assertThat(List.of("$Coded ", "Holder.card", "Ranked.place", "eager references"))
                     .allSatisfy(name -> assertThat(log.all())
                             .filteredOn(line -> line.contains(name))
                             .hasSize(1));

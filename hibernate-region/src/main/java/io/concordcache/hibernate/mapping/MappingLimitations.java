@@ -207,6 +207,9 @@ public final class MappingLimitations {
             warnings.add(
                     name
                             + " is eager, but with batch fetching Hibernate gives a cached entity a proxy, which is no instance of the target's subclass. Use @ConcreteProxy or Hibernate.unproxy");
+        } else if (target.isLazy()) {
+            warnings.add(
+                    "With batch fetching, Hibernate may make the eager references of cached entities proxies. Use their getters, not their fields");
         }
     }
 
