@@ -129,6 +129,7 @@ public final class WritePipeline {
             end.writes().forEach(this::check);
         } else if (command instanceof Command.SoftLock lock) {
             lock.slots().forEach(slot -> checkKey(slot.key()));
+            lock.prefixes().forEach(prefix -> checkKey(prefix.prefix()));
         } else if (command instanceof Command.SoftUnlock unlock) {
             unlock.fills().forEach(fill -> checkValue(fill.value()));
         } else if (command instanceof Command.PutFromLoad put) {

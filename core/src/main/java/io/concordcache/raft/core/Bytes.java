@@ -33,6 +33,11 @@ public final class Bytes implements Comparable<Bytes> {
         return array.length;
     }
 
+    boolean startsWith(Bytes prefix) {
+        int length = prefix.length();
+        return length <= array.length && Arrays.equals(array, 0, length, prefix.array, 0, length);
+    }
+
     @Override
     public int compareTo(Bytes other) {
         return Arrays.compareUnsigned(array, other.array);

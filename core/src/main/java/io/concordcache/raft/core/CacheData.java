@@ -1,6 +1,8 @@
 package io.concordcache.raft.core;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -9,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +68,9 @@ final class CacheData {
 
     /** A lower bound on the lock deadlines; not exact after an unlock or a restore. */
     private long firstLockDeadline;
+
+    /** An upper bound on the versions of the entries. It may differ between replicas. */
+    private long newestVersion;
 
     private volatile @Nullable RetainedEntries retained;
     /** Null until the first load, soft lock or clear. */
@@ -289,6 +295,7 @@ final class CacheData {
             entries.remove(key);
         } else {
             footprint.added(key, after);
+            newestVersion = Math.max(newestVersion, after.version());
             if (after.expiresAtMillis() != Expiry.NEVER) {
                 due.put(new ExpiryKey(after.expiresAtMillis(), stored), stored);
                 owner.scheduleExpiry(after.expiresAtMillis());
@@ -404,6 +411,30 @@ final class CacheData {
     void softLock(Bytes key, long stamp, List<Change> changes) {
         validator().hold(key);
         remove(key, stamp, changes);
+    }
+
+    /** Removes the entries that a prefix lock selects, in key order. */
+    void removeSelected(PrefixLock lock, long stamp, List<Change> changes) {
+        if (!lock.mayRemove(newestVersion)) {
+            return;
+        }
+        BiPredicate<Bytes, Entry> selector = lock.selector();
+        List<Bytes> selected = new ArrayList<>();
+        entries.forEach((key, entry) -> {
+            if (selector.test(key, entry)) {
+                selected.add(key);
+            }
+        });
+        Collections.sort(selected);
+        selected.forEach(key -> remove(key, stamp, changes));
+    }
+
+    boolean passes(WriteCheck check) {
+        if (guard == null) {
+            return check.since() > info.id();
+        }
+        Bytes key = check.slot().key();
+        return check.isPrefix() ? guard.acceptsAll(key, check.since()) : guard.accepts(key, check.since());
     }
 
     /** Releases one soft lock on the key; {@code value} is null if the holder has no value or does not know it. */

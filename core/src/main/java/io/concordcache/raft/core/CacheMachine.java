@@ -235,6 +235,11 @@ public final class CacheMachine {
         }
 
         @Override
+        public void prefixFloor(long cacheId, Bytes prefix, long stamp) {
+            existing(cacheId).validator().writePrefix(prefix, stamp);
+        }
+
+        @Override
         public void entry(long cacheId, Bytes key, Entry entry) {
             existing(cacheId).restore(key, entry);
         }
@@ -244,7 +249,12 @@ public final class CacheMachine {
             state.softLocks()
                     .restore(
                             id,
-                            new SoftLocks.Lock(deadlineMillis, ttlMillis, new TreeSet<>(slots), new TreeSet<>(caches)));
+                            new SoftLocks.Lock(deadlineMillis, ttlMillis, new TreeSet<>(slots), new TreeSet<>(caches), new TreeSet<>()));
+        }
+
+        @Override
+        public void lockedPrefixes(LockId id, List<Slot> prefixes) {
+            state.softLocks().restorePrefixes(id, prefixes);
         }
 
         @Override

@@ -436,14 +436,29 @@ public sealed interface Command {
      * @param ttlMillis the time until the lock expires, in milliseconds of the replicated clock
      * @param slots the individual keys to lock
      * @param caches the ids of the caches to lock entirely
+     * @param prefixes the key prefixes to lock
+     * @param checks evaluated before anything is locked; the lock is acquired even if they fail. The {@code beforeValue} is
+     *     the {@link java.util.BitSet#toByteArray() bit set} of the indices of the failed ones, or null if none failed
      */
-    record SoftLock(LockId id, long ttlMillis, List<Slot> slots, List<Long> caches) implements Command {
+    record SoftLock(LockId id, long ttlMillis, List<Slot> slots, List<Long> caches, List<PrefixLock> prefixes, List<WriteCheck> checks) implements Command {
         public SoftLock {
             slots = List.copyOf(slots);
             caches = List.copyOf(caches);
+            prefixes = List.copyOf(prefixes);
+            checks = List.copyOf(checks);
             if (ttlMillis < 0) {
                 throw new IllegalArgumentException("lock TTL must not be negative: " + ttlMillis + " ms");
             }
+        }
+
+        /** Creates a lock without prefixes and checks, which every feature level supports. */
+        public SoftLock(LockId id, long ttlMillis, List<Slot> slots, List<Long> caches) {
+            this(id, ttlMillis, slots, caches, List.of(), List.of());
+        }
+
+        @Override
+        public int level() {
+            return prefixes.isEmpty() && checks.isEmpty() ? FeatureLevel.INITIAL : FeatureLevel.PREFIX_LOCKS;
         }
 
         @Override
@@ -451,6 +466,8 @@ public sealed interface Command {
             needs.anyRole();
             slots.forEach(slot -> needs.role(Role.WRITE, slot.cacheId()));
             caches.forEach(cacheId -> needs.role(Role.WRITE, cacheId));
+            prefixes.forEach(prefix -> needs.role(Role.WRITE, prefix.cacheId()));
+            checks.forEach(check -> needs.role(Role.WRITE, check.slot().cacheId()));
         }
 
         @Override
@@ -460,13 +477,14 @@ public sealed interface Command {
 
         @Override
         public boolean isAtomicOverKeys() {
-            return slots.size() > 1 || !caches.isEmpty();
+            return slots.size() > 1 || !caches.isEmpty() || !prefixes.isEmpty();
         }
 
         @Override
         public void touches(Touched touched) {
             slots.forEach(slot -> touched.key(slot.cacheId(), slot.key()));
             caches.forEach(touched::cache);
+            prefixes.forEach(prefix -> touched.cache(prefix.cacheId()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.concordcache.raft.core;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -30,20 +31,26 @@ public final class FeatureLevel {
     /** Adds the {@link RecoveryStep}s with their snapshot records, and {@link ShardCommand.Trim}. */
     public static final int SHARD_RECOVERY = 3;
 
+    /** Adds {@link PrefixLock}s with their snapshot records, and {@link WriteCheck}s. */
+    public static final int PREFIX_LOCKS = 4;
+
     /** The highest level that this release supports. */
-    public static final int LATEST = ANNOTATION_LOCKS;
+    public static final int LATEST = PREFIX_LOCKS;
 
     private FeatureLevel() {}
 
     /** Returns the names of this release's features that are disabled at a level; empty at {@link #LATEST}. */
     public static List<String> disabledAt(int level) {
-        String locks = "soft locks for cache annotations";
-        String access = "batched access expiry";
-        String recovery = "shard recovery";
+        List<String> disabled = new ArrayList<>();
         if (level < GUARDED_LOADS) {
-            return List.of(
-                    "guarded loads", "TTL changes of Hibernate regions", "partitioned caches", locks, access, recovery);
+            disabled.addAll(List.of("guarded loads", "TTL changes of Hibernate regions", "partitioned caches"));
         }
-        return level < ANNOTATION_LOCKS ? List.of(locks, access, recovery) : List.of();
+        if (level < ANNOTATION_LOCKS) {
+            disabled.addAll(List.of("soft locks for cache annotations", "batched access expiry", "shard recovery"));
+        }
+        if (level < PREFIX_LOCKS) {
+            disabled.add("Hibernate invalidation by role");
+        }
+        return List.copyOf(disabled);
     }
 }

@@ -1,8 +1,11 @@
 package io.concordcache.raft.core;
 
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -12,11 +15,13 @@ import org.jspecify.annotations.Nullable;
  * Keeps stale loads out of a cache that is backed by a database, by tracking soft-locked keys and the last write of
  * each key. A value is refused if the loading transaction started before the last write of its key.
  *
- * <p>Only the newest {@value #LAST_WRITES} writes are tracked individually; {@link #floor} covers all older ones, and a
- * clear of the whole cache. Memory is therefore bounded, and forgetting a write can only refuse more loads.
+ * <p>Only the newest {@value #LAST_WRITES} writes of keys and {@value #PREFIX_FLOORS} of prefixes are tracked individually;
+ * {@link #floor} covers all older ones, and a clear of the whole cache. Memory is therefore bounded,
+ * and forgetting a write can only refuse more loads.
  */
 final class PutFromLoadValidator {
     static final int LAST_WRITES = 10_000;
+    static final int PREFIX_FLOORS = 1024;
 
     /**
      * The soft locks on one key. Contended if another transaction may have written the key, so that no holder knows its
@@ -26,8 +31,13 @@ final class PutFromLoadValidator {
 
     private final SortedMap<Bytes, Held> held;
     private final Map<Bytes, Long> lastWrites;
+    private final NavigableMap<Bytes, Integer> prefixHolders = new TreeMap<>();
+    private final NavigableMap<Bytes, Long> prefixFloors = new TreeMap<>();
     private int holdersOfAll;
     private long floor;
+
+    /** An upper bound on {@link #lastWrites}. It may differ between replicas. */
+    private long newestWrite;
 
     /** Null for a copy, which is not counted. */
     private final @Nullable Footprint footprint;
@@ -46,6 +56,9 @@ final class PutFromLoadValidator {
         lastWrites = new LinkedHashMap<>(from.lastWrites);
         holdersOfAll = from.holdersOfAll;
         floor = from.floor;
+        newestWrite = from.newestWrite;
+        prefixHolders.putAll(from.prefixHolders);
+        prefixFloors.putAll(from.prefixFloors);
         footprint = null;
     }
 
@@ -79,6 +92,11 @@ final class PutFromLoadValidator {
         return lastWrites;
     }
 
+    /** Returns the last writes of prefixes, by prefix. */
+    SortedMap<Bytes, Long> prefixFloors() {
+        return prefixFloors;
+    }
+
     /** Returns the locked and contended keys, in order. */
     Iterable<Bytes> contended() {
         return () -> held.entrySet().stream()
@@ -92,12 +110,19 @@ final class PutFromLoadValidator {
         if (now == null) {
             count(key, 1);
         }
-        held.put(key, now == null ? new Held(1, holdersOfAll > 0) : new Held(now.holders + 1, true));
+        held.put(key, now == null ? new Held(1, isHeld(key)) : new Held(now.holders + 1, true));
     }
 
     void holdAll() {
         holdersOfAll++;
         contendAll();
+    }
+
+    void holdPrefix(Bytes prefix) {
+        if (prefixHolders.merge(prefix, 1, Integer::sum) == 1) {
+            count(prefix, 1);
+        }
+        Prefixes.under(held, prefix).replaceAll((key, now) -> new Held(now.holders, true));
     }
 
     private void contendAll() {
@@ -114,10 +139,14 @@ final class PutFromLoadValidator {
         return now != null && now.holders == 1 && !now.contended;
     }
 
-    /** Returns the number of locks on the key and on its cache. */
+    /** Returns the number of locks on the key, on its prefixes and on its cache. */
     int holds(Bytes key) {
         Held now = held.get(key);
-        return holdersOfAll + (now == null ? 0 : now.holders);
+        int holds = holdersOfAll + (now == null ? 0 : now.holders);
+        for (int holders : Prefixes.covering(prefixHolders, key)) {
+            holds += holders;
+        }
+        return holds;
     }
 
     /** Returns the hash slots with a soft lock, or with an expired one that still refuses loads. */
@@ -134,7 +163,7 @@ final class PutFromLoadValidator {
     }
 
     boolean isHeld(Bytes key) {
-        return holdersOfAll > 0 || held.containsKey(key);
+        return holds(key) > 0;
     }
 
     /**
@@ -157,8 +186,30 @@ final class PutFromLoadValidator {
         raise(written);
     }
 
+    void releasePrefix(Bytes prefix, long written) {
+        if (prefixHolders.remove(prefix, 1)) {
+            count(prefix, -1);
+        } else {
+            prefixHolders.computeIfPresent(prefix, (same, holders) -> holders - 1);
+        }
+        writePrefix(prefix, written);
+    }
+
+    /** Records a write of all keys with the prefix. */
+    void writePrefix(Bytes prefix, long written) {
+        if (!prefixFloors.containsKey(prefix)) {
+            count(prefix, 1);
+        }
+        prefixFloors.merge(prefix, written, Math::max);
+        if (prefixFloors.size() > PREFIX_FLOORS) {
+            floor = Math.max(floor, Collections.min(prefixFloors.values()));
+            forgetUpToFloor(prefixFloors);
+        }
+    }
+
     /** Records a write of the key. */
     void write(Bytes key, long written) {
+        newestWrite = Math.max(newestWrite, written);
         Long before = lastWrites.remove(key);
         lastWrites.put(key, before == null ? written : Math.max(before, written));
         if (before == null) {
@@ -182,18 +233,44 @@ final class PutFromLoadValidator {
     void raise(long written) {
         floor = Math.max(floor, written);
         if (floor == written) {
-            for (Iterator<Map.Entry<Bytes, Long>> all = lastWrites.entrySet().iterator(); all.hasNext(); ) {
-                Map.Entry<Bytes, Long> each = all.next();
-                if (each.getValue() <= floor) {
-                    count(each.getKey(), -1);
-                    all.remove();
-                }
+            forgetUpToFloor(lastWrites);
+            forgetUpToFloor(prefixFloors);
+        }
+    }
+
+    private void forgetUpToFloor(Map<Bytes, Long> writes) {
+        for (Iterator<Map.Entry<Bytes, Long>> all = writes.entrySet().iterator(); all.hasNext(); ) {
+            Map.Entry<Bytes, Long> each = all.next();
+            if (each.getValue() <= floor) {
+                count(each.getKey(), -1);
+                all.remove();
             }
         }
     }
 
     /** Returns whether {@code stamp} is after the last write of the key. */
     boolean isNewer(Bytes key, long stamp) {
-        return stamp > Math.max(floor, lastWrites.getOrDefault(key, 0L));
+        return stamp > Math.max(floor, lastWrites.getOrDefault(key, 0L))
+                && isAfterAll(stamp, Prefixes.covering(prefixFloors, key));
+    }
+
+    private static boolean isAfterAll(long stamp, Collection<Long> writes) {
+        return writes.isEmpty() || stamp > Collections.max(writes);
+    }
+
+    /** Returns whether a load of the key would be accepted. */
+    boolean accepts(Bytes key, long began) {
+        return !isHeld(key) && isNewer(key, began);
+    }
+
+    /** Returns whether the loads of all keys with the prefix would be accepted. */
+    boolean acceptsAll(Bytes prefix, long began) {
+        return accepts(prefix, began)
+                && Prefixes.under(held, prefix).isEmpty()
+                && Prefixes.under(prefixHolders, prefix).isEmpty()
+                && isAfterAll(began, Prefixes.under(prefixFloors, prefix).values())
+                && (began > newestWrite
+                        || lastWrites.entrySet().stream()
+                                .noneMatch(each -> each.getValue() >= began && each.getKey().startsWith(prefix)));
     }
 }

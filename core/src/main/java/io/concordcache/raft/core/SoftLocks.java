@@ -1,5 +1,6 @@
 package io.concordcache.raft.core;
 
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The soft locks that transactions hold on keys and whole caches, by id. A lock is released by
+ * The soft locks that transactions hold on keys, key prefixes and whole caches, by id. A lock is released by
  * {@link Command.SoftUnlock} or {@link Command.EndUpdate}, or expires. The owner of an expired lock may still commit, so loads of its keys are
  * refused for another TTL.
  */
@@ -24,8 +25,8 @@ final class SoftLocks {
     /** How long, on the replicated clock, the id of an expired or cancelled lock cannot be reused. */
     static final long ENDED_MILLIS = 600_000;
 
-    /** The keys and caches locked by one transaction. The sets grow in place. */
-    record Lock(long deadlineMillis, long ttlMillis, SortedSet<Slot> slots, SortedSet<Long> caches) {}
+    /** The keys, caches and prefixes locked by one transaction. The sets grow in place. */
+    record Lock(long deadlineMillis, long ttlMillis, SortedSet<Slot> slots, SortedSet<Long> caches, SortedSet<Slot> prefixes) {}
 
     private record ExpiryKey(long deadlineMillis, LockId id) implements Comparable<ExpiryKey> {
         private static final Comparator<ExpiryKey> ORDER =
@@ -54,7 +55,7 @@ final class SoftLocks {
     SortedMap<LockId, Lock> copy() {
         SortedMap<LockId, Lock> copy = new TreeMap<>(locks);
         copy.replaceAll((id, lock) ->
-                new Lock(lock.deadlineMillis, lock.ttlMillis, new TreeSet<>(lock.slots), new TreeSet<>(lock.caches)));
+                new Lock(lock.deadlineMillis, lock.ttlMillis, new TreeSet<>(lock.slots), new TreeSet<>(lock.caches), new TreeSet<>(lock.prefixes)));
         return copy;
     }
 
@@ -117,7 +118,8 @@ final class SoftLocks {
                 Expiry.after(ttlMillis).deadline(Stamp.millis(stamp), Expiry.NEVER),
                 ttlMillis,
                 before == null ? new TreeSet<>() : before.slots,
-                before == null ? new TreeSet<>() : before.caches);
+                before == null ? new TreeSet<>() : before.caches,
+ before == null ? new TreeSet<>() : before.prefixes);
         put(id, lock);
         return lock;
     }
@@ -127,9 +129,12 @@ final class SoftLocks {
             return new Outcome(Outcome.Status.FAILED, 0, null, stamp);
         }
         if (!request.slots().stream().allMatch(slot -> state.exists(slot.cacheId()))
-                || !request.caches().stream().allMatch(state::exists)) {
+                || !request.caches().stream().allMatch(state::exists)
+ || !request.prefixes().stream().allMatch(prefix -> state.exists(prefix.cacheId()))
+ || !request.checks().stream().allMatch(check -> state.exists(check.slot().cacheId()))) {
             return Outcome.NO_CACHE;
         }
+        Bytes failed = failedChecks(request.checks());
         Lock lock = renew(request.id(), request.ttlMillis(), stamp);
         for (Slot slot : request.slots()) {
             CacheData cache = state.data(slot.cacheId());
@@ -143,7 +148,23 @@ final class SoftLocks {
                 Objects.requireNonNull(state.data(cacheId)).validator().holdAll();
             }
         }
-        return new Outcome(Outcome.Status.HELD, 0, null, stamp);
+        for (PrefixLock prefix : request.prefixes()) {
+            CacheData cache = Objects.requireNonNull(state.data(prefix.cacheId()));
+            if (lock.prefixes.add(new Slot(prefix.cacheId(), prefix.prefix()))) {
+                cache.validator().holdPrefix(prefix.prefix());
+            }
+            cache.removeSelected(prefix, stamp, changes);
+        }
+        return new Outcome(Outcome.Status.HELD, 0, failed, stamp);
+    }
+
+    private @Nullable Bytes failedChecks(List<WriteCheck> checks) {
+        BitSet failed = new BitSet();
+        for (int i = 0; i < checks.size(); i++) {
+            WriteCheck check = checks.get(i);
+            failed.set(i, !Objects.requireNonNull(state.data(check.slot().cacheId())).passes(check));
+        }
+        return failed.isEmpty() ? null : Bytes.wrap(failed.toByteArray());
     }
 
     Outcome begin(Command.BeginUpdate update, long stamp, List<Change> changes) {
@@ -210,9 +231,19 @@ final class SoftLocks {
 
     /** Restores a soft lock from a snapshot. */
     void restore(LockId id, Lock lock) {
-        forEachSlot(lock, (cache, key) -> cache.validator().hold(key));
+        forEachSlot(lock.slots, (cache, key) -> cache.validator().hold(key));
         forEachCache(lock, cache -> cache.validator().holdAll());
         put(id, lock);
+    }
+
+    /** Restores the prefixes of a soft lock from a snapshot. */
+    void restorePrefixes(LockId id, List<Slot> prefixes) {
+        Lock lock = locks.get(id);
+        if (lock == null) {
+            throw new IllegalStateException("snapshot contains prefixes of an unknown soft lock: " + id);
+        }
+        lock.prefixes.addAll(prefixes);
+        forEachSlot(prefixes, (cache, prefix) -> cache.validator().holdPrefix(prefix));
     }
 
     Outcome unlock(Command.SoftUnlock unlock, long stamp, List<Change> changes) {
@@ -230,6 +261,7 @@ final class SoftLocks {
             }
         }
         forEachCache(lock, cache -> cache.validator().releaseAll(stamp));
+        forEachSlot(lock.prefixes, (cache, prefix) -> cache.validator().releasePrefix(prefix, stamp));
         for (Slot mark : unlock.marks()) {
             CacheData cache = state.data(mark.cacheId());
             if (cache != null) {
@@ -242,12 +274,13 @@ final class SoftLocks {
     /** Expires a soft lock. Its owner may still commit, so loads are refused for another TTL. */
     private void expire(Lock lock, long stamp) {
         long until = Stamp.next(stamp, Expiry.after(lock.ttlMillis()).deadline(Stamp.millis(stamp), Expiry.NEVER));
-        forEachSlot(lock, (cache, key) -> cache.validator().release(key, until));
+        forEachSlot(lock.slots, (cache, key) -> cache.validator().release(key, until));
         forEachCache(lock, cache -> cache.validator().releaseAll(until));
+        forEachSlot(lock.prefixes, (cache, prefix) -> cache.validator().releasePrefix(prefix, until));
     }
 
-    private void forEachSlot(Lock lock, BiConsumer<CacheData, Bytes> then) {
-        for (Slot slot : lock.slots()) {
+    private void forEachSlot(Iterable<Slot> slots, BiConsumer<CacheData, Bytes> then) {
+        for (Slot slot : slots) {
             CacheData cache = state.data(slot.cacheId());
             if (cache != null) { // null if it has since been destroyed
                 then.accept(cache, slot.key());

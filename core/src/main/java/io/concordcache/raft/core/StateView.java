@@ -65,11 +65,16 @@ public final class StateView implements AutoCloseable {
 
         default void lastWrite(long cacheId, Bytes key, long stamp) throws X {}
 
+        default void prefixFloor(long cacheId, Bytes prefix, long stamp) throws X {}
+
         void entry(long cacheId, Bytes key, Entry entry) throws X;
 
         /** Called after all caches. */
         default void softLock(LockId id, long deadlineMillis, long ttlMillis, List<Slot> slots, List<Long> caches)
                 throws X {}
+
+        /** Follows {@link #softLock} if that lock holds prefixes. */
+        default void lockedPrefixes(LockId id, List<Slot> prefixes) throws X {}
 
         /** Called after all soft locks. */
         default void contended(long cacheId, Bytes key) throws X {}
@@ -238,6 +243,9 @@ public final class StateView implements AutoCloseable {
                 for (Map.Entry<Bytes, Long> written : guard.lastWrites().entrySet()) {
                     visitor.lastWrite(info.id(), written.getKey(), written.getValue());
                 }
+                for (Map.Entry<Bytes, Long> written : guard.prefixFloors().entrySet()) {
+                    visitor.prefixFloor(info.id(), written.getKey(), written.getValue());
+                }
             }
             visitEntries(visitor, cache, isLast);
             if (isLast) {
@@ -292,6 +300,9 @@ public final class StateView implements AutoCloseable {
                     lock.ttlMillis(),
                     List.copyOf(lock.slots()),
                     List.copyOf(lock.caches()));
+            if (!lock.prefixes().isEmpty()) {
+                visitor.lockedPrefixes(of.getKey(), List.copyOf(lock.prefixes()));
+            }
         }
         for (Map.Entry<Long, PutFromLoadValidator> of : guards.entrySet()) {
             for (Bytes key : of.getValue().contended()) {

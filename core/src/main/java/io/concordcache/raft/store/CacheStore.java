@@ -333,6 +333,11 @@ public interface CacheStore extends AutoCloseable {
         return new SqlChangeSources();
     }
 
+    /** Returns this JVM's counts of cleared Hibernate roles. For Concord's adapters. A wrapper returns those of its delegate. */
+    default RoleClears roleClears() {
+        return RoleClears.ownedBy(this);
+    }
+
     /** Reports the latency of a cache operation, in nanoseconds, to the {@linkplain #observe observers}. */
     default void used(String cache, StoreObserver.Use use, long nanos) {}
 

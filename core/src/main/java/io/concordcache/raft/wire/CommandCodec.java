@@ -7,10 +7,13 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.WriteCheck;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -274,7 +277,8 @@ public final class CommandCodec {
         FENCE_LOADS,
         SHARDING,
         BEGIN_UPDATE,
-        END_UPDATE
+        END_UPDATE,
+        EXTENDED_SOFT_LOCK
     }
 
     private enum ConditionTag {
@@ -341,11 +345,7 @@ public final class CommandCodec {
             out.writeLong(lease.nonce());
             out.writeVarLong(lease.millis());
         } else if (command instanceof Command.SoftLock lock) {
-            EnumCodec.write(out, CommandTag.SOFT_LOCK);
-            writeLockId(out, lock.id());
-            out.writeVarLong(lock.ttlMillis());
-            writeSlots(out, lock.slots());
-            writeIds(out, lock.caches());
+            writeSoftLock(out, lock);
         } else if (command instanceof Command.SoftUnlock unlock) {
             EnumCodec.write(out, CommandTag.SOFT_UNLOCK);
             writeLockId(out, unlock.id());
@@ -413,6 +413,7 @@ public final class CommandCodec {
             case REGISTER -> new Command.Register();
             case RENEW_LEASE -> new Command.RenewLease(in.readString(), in.readLong(), in.readVarLong());
             case SOFT_LOCK -> new Command.SoftLock(readLockId(in), in.readVarLong(), readSlots(in), readIds(in));
+            case EXTENDED_SOFT_LOCK -> readExtendedSoftLock(in);
             case SOFT_UNLOCK -> new Command.SoftUnlock(readLockId(in), readFills(in), readSlots(in));
             case PUT_FROM_LOAD -> new Command.PutFromLoad(readSlot(in), in.readLong(), in.readBytes());
             case SET_LEVEL -> new Command.SetLevel(in.readByte());
@@ -431,6 +432,49 @@ public final class CommandCodec {
             }
             case INVALIDATE -> new Command.Invalidate(readSlot(in));
         };
+    }
+
+    private static void writeSoftLock(ByteWriter out, Command.SoftLock lock) {
+        boolean isExtended = lock.level() >= FeatureLevel.PREFIX_LOCKS;
+        EnumCodec.write(out, isExtended ? CommandTag.EXTENDED_SOFT_LOCK : CommandTag.SOFT_LOCK);
+        writeLockId(out, lock.id());
+        out.writeVarLong(lock.ttlMillis());
+        writeSlots(out, lock.slots());
+        writeIds(out, lock.caches());
+        if (isExtended) {
+            FieldCodec.writeList(out, lock.prefixes(), CommandCodec::writePrefixLock);
+            FieldCodec.writeList(out, lock.checks(), CommandCodec::writeCheck);
+        }
+    }
+
+    private static Command.SoftLock readExtendedSoftLock(ByteReader in) {
+        Command.SoftLock lock = new Command.SoftLock(readLockId(in), in.readVarLong(), readSlots(in), readIds(in),
+                FieldCodec.readList(in, CommandCodec::readPrefixLock), FieldCodec.readList(in, CommandCodec::readCheck));
+        if (lock.level() < FeatureLevel.PREFIX_LOCKS) { // its tag would pass the level check and stop older members
+            throw new CorruptDataException("an extended soft lock needs a prefix or a check");
+        }
+        return lock;
+    }
+
+    private static void writePrefixLock(ByteWriter out, PrefixLock lock) {
+        out.writeLong(lock.cacheId());
+        out.writeBytes(lock.prefix());
+        out.writeLong(lock.since());
+        FieldCodec.writeList(out, lock.suffixes(), ByteWriter::writeBytes);
+    }
+
+    private static PrefixLock readPrefixLock(ByteReader in) {
+        return new PrefixLock(in.readLong(), in.readBytes(), in.readLong(), FieldCodec.readList(in, ByteReader::readBytes));
+    }
+
+    private static void writeCheck(ByteWriter out, WriteCheck check) {
+        writeSlot(out, check.slot());
+        out.writeByte(check.isPrefix() ? 1 : 0);
+        out.writeLong(check.since());
+    }
+
+    private static WriteCheck readCheck(ByteReader in) {
+        return new WriteCheck(readSlot(in), in.readByte() != 0, in.readLong());
     }
 
     private static List<Command.Fill> readFills(ByteReader in) {

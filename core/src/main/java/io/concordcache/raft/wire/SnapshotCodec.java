@@ -71,7 +71,9 @@ public final class SnapshotCodec {
         PARTITION,
         STAGED,
         SHARD_RECOVERY,
-        WRITE_TIMES
+        WRITE_TIMES,
+        PREFIX_FLOOR,
+        LOCKED_PREFIXES
     }
 
     private SnapshotCodec() {}
@@ -457,6 +459,17 @@ public final class SnapshotCodec {
         }
 
         @Override
+        public void prefixFloor(long cacheId, Bytes prefix, long stamp) throws IOException {
+            if (version >= FeatureLevel.PREFIX_LOCKS) {
+                begin(Tag.PREFIX_FLOOR);
+                content.writeLong(cacheId);
+                content.writeBytes(prefix);
+                content.writeLong(stamp);
+                flush();
+            }
+        }
+
+        @Override
         public void softLock(LockId id, long deadlineMillis, long ttlMillis, List<Slot> slots, List<Long> caches)
                 throws IOException {
             begin(Tag.SOFT_LOCK);
@@ -466,6 +479,16 @@ public final class SnapshotCodec {
             CommandCodec.writeSlots(content, slots);
             CommandCodec.writeIds(content, caches);
             flush();
+        }
+
+        @Override
+        public void lockedPrefixes(LockId id, List<Slot> prefixes) throws IOException {
+            if (version >= FeatureLevel.PREFIX_LOCKS) {
+                begin(Tag.LOCKED_PREFIXES);
+                CommandCodec.writeLockId(content, id);
+                CommandCodec.writeSlots(content, prefixes);
+                flush();
+            }
         }
 
         @Override
@@ -571,6 +594,8 @@ public final class SnapshotCodec {
                 case STAGED -> into.staged(record.readLong(), ShardCodec.readChunk(record));
                 case SHARD_RECOVERY -> into.shardRecovery(RecoveryCodec.readState(record));
                 case WRITE_TIMES -> into.writeTimes(record.readLong(), record.readBytes());
+                case PREFIX_FLOOR -> into.prefixFloor(record.readLong(), record.readBytes(), record.readLong());
+                case LOCKED_PREFIXES -> into.lockedPrefixes(CommandCodec.readLockId(record), CommandCodec.readSlots(record));
                 case END -> {
                     record.expectEnd();
                     return false;

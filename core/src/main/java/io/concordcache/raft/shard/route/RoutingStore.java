@@ -23,8 +23,9 @@ import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
-import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.RoleClears;
 import io.concordcache.raft.store.ShardHealth;
 import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.SqlChangeSources;
@@ -540,6 +541,11 @@ public final class RoutingStore implements CacheStore, ShardHealth.Source {
     @Override
     public Subscription observe(StoreObserver observer) {
         return home.observe(observer);
+    }
+
+    @Override
+    public RoleClears roleClears() {
+        return home.roleClears();
     }
 
     @Override
