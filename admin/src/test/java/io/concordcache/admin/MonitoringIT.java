@@ -10,6 +10,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.store.RoleClears;
 import io.concordcache.raft.store.SqlChangeStatus;
 import io.concordcache.raft.store.StoreObserver;
 import java.nio.file.Files;
@@ -55,6 +56,7 @@ class MonitoringIT {
             for (StoreObserver.Use use : StoreObserver.Use.values()) {
                 port.store().used("orders", use, 1_000_000);
             }
+            RoleClears.of(port.store()).record("hibernate:Item", "Item", "bulk");
             var unused = port.store().sqlChanges().add(() -> new SqlChangeStatus(1500, 7, 1, "no trigger"));
             ready = await().until(
                             () -> port.get("/health/ready"), got -> got.body().contains("SQL changes: no trigger"));

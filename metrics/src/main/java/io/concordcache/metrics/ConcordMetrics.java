@@ -4,6 +4,7 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.EngineMetric;
 import io.concordcache.raft.store.RegionUse;
+import io.concordcache.raft.store.RoleClears;
 import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.SqlChangeSources;
 import io.concordcache.raft.store.StoreMetrics;
@@ -170,6 +171,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         private final Map<SqlChangeSources, List<Meter>> sqlChangeMeters = new HashMap<>();
         private final Map<String, Map<StoreObserver.Use, Timer>> calls = new ConcurrentHashMap<>();
         private final CacheStore.Subscription observing;
+        private final RoleClearMeters roleClears;
 
         Binding(MeterRegistry registry) {
             this.registry = registry;
@@ -184,6 +186,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                 bindClientReads("concord.near", "this client");
             }
             own.addAll(MemoryMeters.register(store.memory(), member != null, tags, registry));
+            roleClears = new RoleClearMeters(RoleClears.of(store), tags, registry);
             observing = store.observe(new LatencyRecorder(
                     timers("concord.write", "Latency of writes requested by this process"),
                     timers("concord.append", "Latency of log entries appended by this member as the leader"),
@@ -613,6 +616,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         @Override
         public void close() {
             observing.close();
+            roleClears.close();
             own.forEach(registry::remove);
             cacheMeters.values().forEach(meters -> meters.forEach(registry::remove));
             partitionMeters.values().forEach(meters -> meters.forEach(registry::remove));

@@ -17,6 +17,7 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.Health;
+import io.concordcache.raft.store.RoleClears;
 import io.concordcache.raft.store.SqlChangeStatus;
 import io.concordcache.raft.store.StoreObserver;
 import io.micrometer.core.instrument.Tag;
@@ -292,6 +293,28 @@ class ConcordMetricsTest {
         store.used("orders", StoreObserver.Use.GET, 900);
         assertThat(registry.getMeters()).isNotEmpty();
         metrics.close();
+        assertThat(registry.getMeters()).isEmpty();
+    }
+
+    @Test
+    void countsClearsByRoleAndCauseFromTheFirstOne() {
+        RoleClears.of(store).record("hibernate:shop", "Order.lines", "bulk");
+        metrics.bindTo(registry);
+        RoleClears.of(store).record("hibernate:shop", "Order.lines", "bulk");
+        RoleClears.of(store).record("hibernate:shop", "Order.lines", "native");
+
+        Map.of("bulk", 2.0, "native", 1.0)
+                .forEach((cause, count) -> assertThat(registry.get("concord.region.clears")
+                                .tags("cache", "hibernate:shop", "role", "Order.lines", "cause", cause)
+                                .functionCounter()
+                                .count())
+                        .isEqualTo(count));
+        assertThat(RoleClears.of(store).counts())
+                .hasSize(2)
+                .containsEntry(new RoleClears.Key("hibernate:shop", "Order.lines", "bulk"), 2L);
+
+        metrics.close();
+        RoleClears.of(store).record("hibernate:shop", "Order", "bulk");
         assertThat(registry.getMeters()).isEmpty();
     }
 
