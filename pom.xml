@@ -161,10 +161,12 @@
       io.concordcache.raft.core.Mutation
       io.concordcache.raft.core.Needs
       io.concordcache.raft.core.Outcome
+      io.concordcache.raft.core.PrefixLock
       io.concordcache.raft.core.Role
       io.concordcache.raft.core.Slot
       io.concordcache.raft.core.Stamp
       io.concordcache.raft.core.StateView
+      io.concordcache.raft.core.WriteCheck
       io.concordcache.raft.management.StoreBean
       io.concordcache.raft.management.StoreMXBean
       io.concordcache.raft.marshal.ClassFilter
@@ -892,6 +894,7 @@
                 <!-- internal, because they return internal types (docs/api.md) -->
                 <excludes>
                   <exclude>io.concordcache.raft.store.CacheStore#exportSlots(long,long,io.concordcache.raft.core.Bytes)</exclude>
+                  <exclude>io.concordcache.raft.store.CacheStore#roleClears()</exclude>
                   <exclude>io.concordcache.raft.store.CacheStore#shardState()</exclude>
                   <exclude>io.concordcache.raft.store.CacheStore#slotsByShard(long)</exclude>
                   <exclude>io.concordcache.raft.store.CacheStore#sqlChanges()</exclude>

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
@@ -125,7 +126,8 @@ class MembersIT {
                         assertThat(call(0, "POST", "v1/recover", "{}").body()).contains("\"leader\":\"m1\""));
         await().atMost(PATIENCE).until(() -> call(0, "GET", "health/ready", "").status() == 200);
         assertThat(call(0, "POST", "v1/recover", "{}").status()).isEqualTo(409);
-        assertThat(call(0, "POST", "v1/upgrade/finalize", "{}").body()).contains("\"featureLevel\":3");
+        assertThat(call(0, "POST", "v1/upgrade/finalize", "{}").body())
+                .contains("\"featureLevel\":" + FeatureLevel.LATEST);
         assertThat(json(0, "v1/status").get("featuresOff").getAsJsonArray()).isEmpty();
     }
 

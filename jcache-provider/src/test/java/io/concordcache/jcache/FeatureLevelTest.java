@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreHolder;
@@ -41,8 +45,8 @@ class FeatureLevelTest {
 
     @Test
     void aNewStoreStartsAtTheNewestLevel(@TempDir Path directory) {
-        assertThat(levelAfterStart("durability=memory")).isEqualTo(3);
-        assertThat(levelAfterStart("durability=disk&directory=" + directory)).isEqualTo(3);
+        assertThat(levelAfterStart("durability=memory")).isEqualTo(4);
+        assertThat(levelAfterStart("durability=disk&directory=" + directory)).isEqualTo(4);
     }
 
     @Test
@@ -56,6 +60,26 @@ class FeatureLevelTest {
         assertThat(levelAfterStart(disk)).isEqualTo(1);
         assertThat(levelAfterStart(disk + "&feature-level=2")).isEqualTo(2);
         assertThat(levelAfterStart(disk + "&feature-level=1")).isEqualTo(2);
+    }
+
+    @Test
+    void prefixLocksNeedLevel4() {
+        CacheStore store = store(provider.getCacheManager(URI.create("concord:local?feature-level=3"), null));
+        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("c")))
+                .afterVersion();
+        PrefixLock prefix = new PrefixLock(cache, Bytes.EMPTY, 0, List.of());
+        Command lock = new Command.SoftLock(new LockId(1, 1), 1, List.of(), List.of(), List.of(prefix), List.of());
+
+        assertThat(FeatureLevel.disabledAt(store.featureLevel(cache)))
+                .containsExactly("Hibernate invalidation by role");
+        assertThatThrownBy(() -> store.execute(lock))
+                .isInstanceOfSatisfying(
+                        RequestRejectedException.class,
+                        e -> assertThat(e.reason()).isEqualTo(RequestRejectedException.Reason.NOT_UNDERSTOOD))
+                .hasMessageContaining("needs feature level 4");
+
+        store.admin().finalizeUpgrade();
+        assertThat(store.execute(lock).held()).isTrue();
     }
 
     @Test
@@ -85,6 +109,6 @@ class FeatureLevelTest {
         assertThat(client.execute(new Command.FenceLoads(cache)).held()).isTrue();
         await().until(() -> member.loadStamp() > 0
                 && client.loadStamp() > 0
-                && client.admin().status().featureLevel() == 3);
+                && client.admin().status().featureLevel() == 4);
     }
 }

@@ -2,6 +2,7 @@ package io.concordcache.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.member.MemberStore;
@@ -131,7 +132,9 @@ class CommandsTest {
             assertThat(run("upgrade finalize --yes --servers " + address)).isZero();
             assertThat(store.loadStamp()).isPositive();
             assertThat(run("status --servers " + address)).isZero();
-            assertThat(out()).containsPattern("feature-level +3").doesNotContain("guarded loads");
+            assertThat(out())
+                    .containsPattern("feature-level +" + FeatureLevel.LATEST)
+                    .doesNotContain("guarded loads");
             assertThat(run(alter)).isZero();
             assertThat(run(alter.replace("items", "default-update-timestamps-region")))
                     .isNotZero();

@@ -249,7 +249,12 @@ public final class CacheMachine {
             state.softLocks()
                     .restore(
                             id,
-                            new SoftLocks.Lock(deadlineMillis, ttlMillis, new TreeSet<>(slots), new TreeSet<>(caches), new TreeSet<>()));
+                            new SoftLocks.Lock(
+                                    deadlineMillis,
+                                    ttlMillis,
+                                    new TreeSet<>(slots),
+                                    new TreeSet<>(caches),
+                                    new TreeSet<>()));
         }
 
         @Override

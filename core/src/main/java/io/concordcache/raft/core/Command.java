@@ -440,7 +440,14 @@ public sealed interface Command {
      * @param checks evaluated before anything is locked; the lock is acquired even if they fail. The {@code beforeValue} is
      *     the {@link java.util.BitSet#toByteArray() bit set} of the indices of the failed ones, or null if none failed
      */
-    record SoftLock(LockId id, long ttlMillis, List<Slot> slots, List<Long> caches, List<PrefixLock> prefixes, List<WriteCheck> checks) implements Command {
+    record SoftLock(
+            LockId id,
+            long ttlMillis,
+            List<Slot> slots,
+            List<Long> caches,
+            List<PrefixLock> prefixes,
+            List<WriteCheck> checks)
+            implements Command {
         public SoftLock {
             slots = List.copyOf(slots);
             caches = List.copyOf(caches);

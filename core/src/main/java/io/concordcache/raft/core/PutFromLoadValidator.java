@@ -271,6 +271,7 @@ final class PutFromLoadValidator {
                 && isAfterAll(began, Prefixes.under(prefixFloors, prefix).values())
                 && (began > newestWrite
                         || lastWrites.entrySet().stream()
-                                .noneMatch(each -> each.getValue() >= began && each.getKey().startsWith(prefix)));
+                                .noneMatch(each -> each.getValue() >= began
+                                        && each.getKey().startsWith(prefix)));
     }
 }

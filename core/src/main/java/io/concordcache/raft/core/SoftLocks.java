@@ -26,7 +26,12 @@ final class SoftLocks {
     static final long ENDED_MILLIS = 600_000;
 
     /** The keys, caches and prefixes locked by one transaction. The sets grow in place. */
-    record Lock(long deadlineMillis, long ttlMillis, SortedSet<Slot> slots, SortedSet<Long> caches, SortedSet<Slot> prefixes) {}
+    record Lock(
+            long deadlineMillis,
+            long ttlMillis,
+            SortedSet<Slot> slots,
+            SortedSet<Long> caches,
+            SortedSet<Slot> prefixes) {}
 
     private record ExpiryKey(long deadlineMillis, LockId id) implements Comparable<ExpiryKey> {
         private static final Comparator<ExpiryKey> ORDER =
@@ -54,8 +59,12 @@ final class SoftLocks {
     /** Returns a copy of the locks that another thread may read. */
     SortedMap<LockId, Lock> copy() {
         SortedMap<LockId, Lock> copy = new TreeMap<>(locks);
-        copy.replaceAll((id, lock) ->
-                new Lock(lock.deadlineMillis, lock.ttlMillis, new TreeSet<>(lock.slots), new TreeSet<>(lock.caches), new TreeSet<>(lock.prefixes)));
+        copy.replaceAll((id, lock) -> new Lock(
+                lock.deadlineMillis,
+                lock.ttlMillis,
+                new TreeSet<>(lock.slots),
+                new TreeSet<>(lock.caches),
+                new TreeSet<>(lock.prefixes)));
         return copy;
     }
 
@@ -119,7 +128,7 @@ final class SoftLocks {
                 ttlMillis,
                 before == null ? new TreeSet<>() : before.slots,
                 before == null ? new TreeSet<>() : before.caches,
- before == null ? new TreeSet<>() : before.prefixes);
+                before == null ? new TreeSet<>() : before.prefixes);
         put(id, lock);
         return lock;
     }
@@ -130,8 +139,9 @@ final class SoftLocks {
         }
         if (!request.slots().stream().allMatch(slot -> state.exists(slot.cacheId()))
                 || !request.caches().stream().allMatch(state::exists)
- || !request.prefixes().stream().allMatch(prefix -> state.exists(prefix.cacheId()))
- || !request.checks().stream().allMatch(check -> state.exists(check.slot().cacheId()))) {
+                || !request.prefixes().stream().allMatch(prefix -> state.exists(prefix.cacheId()))
+                || !request.checks().stream()
+                        .allMatch(check -> state.exists(check.slot().cacheId()))) {
             return Outcome.NO_CACHE;
         }
         Bytes failed = failedChecks(request.checks());
@@ -162,7 +172,9 @@ final class SoftLocks {
         BitSet failed = new BitSet();
         for (int i = 0; i < checks.size(); i++) {
             WriteCheck check = checks.get(i);
-            failed.set(i, !Objects.requireNonNull(state.data(check.slot().cacheId())).passes(check));
+            failed.set(
+                    i,
+                    !Objects.requireNonNull(state.data(check.slot().cacheId())).passes(check));
         }
         return failed.isEmpty() ? null : Bytes.wrap(failed.toByteArray());
     }

@@ -5,6 +5,6 @@ package io.concordcache.raft.core;
  * {@link Command.PutFromLoad} would be refused just before the command, and changes nothing.
  *
  * @param isPrefix whether to check all keys that start with the slot's key
- * @param since the {@link Command.PutFromLoad#began} of that load
+ * @param since the {@link Command.PutFromLoad#began()} of that load
  */
 public record WriteCheck(Slot slot, boolean isPrefix, long since) {}

@@ -448,8 +448,13 @@ public final class CommandCodec {
     }
 
     private static Command.SoftLock readExtendedSoftLock(ByteReader in) {
-        Command.SoftLock lock = new Command.SoftLock(readLockId(in), in.readVarLong(), readSlots(in), readIds(in),
-                FieldCodec.readList(in, CommandCodec::readPrefixLock), FieldCodec.readList(in, CommandCodec::readCheck));
+        Command.SoftLock lock = new Command.SoftLock(
+                readLockId(in),
+                in.readVarLong(),
+                readSlots(in),
+                readIds(in),
+                FieldCodec.readList(in, CommandCodec::readPrefixLock),
+                FieldCodec.readList(in, CommandCodec::readCheck));
         if (lock.level() < FeatureLevel.PREFIX_LOCKS) { // its tag would pass the level check and stop older members
             throw new CorruptDataException("an extended soft lock needs a prefix or a check");
         }
@@ -464,7 +469,8 @@ public final class CommandCodec {
     }
 
     private static PrefixLock readPrefixLock(ByteReader in) {
-        return new PrefixLock(in.readLong(), in.readBytes(), in.readLong(), FieldCodec.readList(in, ByteReader::readBytes));
+        return new PrefixLock(
+                in.readLong(), in.readBytes(), in.readLong(), FieldCodec.readList(in, ByteReader::readBytes));
     }
 
     private static void writeCheck(ByteWriter out, WriteCheck check) {

@@ -595,7 +595,8 @@ public final class SnapshotCodec {
                 case SHARD_RECOVERY -> into.shardRecovery(RecoveryCodec.readState(record));
                 case WRITE_TIMES -> into.writeTimes(record.readLong(), record.readBytes());
                 case PREFIX_FLOOR -> into.prefixFloor(record.readLong(), record.readBytes(), record.readLong());
-                case LOCKED_PREFIXES -> into.lockedPrefixes(CommandCodec.readLockId(record), CommandCodec.readSlots(record));
+                case LOCKED_PREFIXES ->
+                    into.lockedPrefixes(CommandCodec.readLockId(record), CommandCodec.readSlots(record));
                 case END -> {
                     record.expectEnd();
                     return false;

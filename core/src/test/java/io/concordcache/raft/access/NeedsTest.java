@@ -14,9 +14,11 @@ import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Needs;
+import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.Role;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.WriteCheck;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RegionUse;
@@ -107,6 +109,15 @@ class NeedsTest {
         all.put(
                 new Command.SoftUnlock(LOCK, List.of(new Command.Fill(SLOT, KEY)), List.of(new Slot(8, KEY))),
                 List.of("any", "WRITE 7", "WRITE 8"));
+        all.put(
+                new Command.SoftLock(
+                        LOCK,
+                        1,
+                        List.of(),
+                        List.of(),
+                        List.of(new PrefixLock(8, KEY, 0, List.of())),
+                        List.of(new WriteCheck(SLOT, false, 1))),
+                List.of("any", "WRITE 8", "WRITE 7"));
         all.put(new Command.PutFromLoad(SLOT, 1, KEY), List.of("WRITE 7"));
         all.put(new Command.BeginUpdate(7, new LockId(1, 1), 1, true, List.of()), List.of("WRITE 7"));
         all.put(new Command.EndUpdate(7, new LockId(1, 1), true, List.of()), List.of("WRITE 7"));

@@ -2,10 +2,13 @@ package io.concordcache.raft.core;
 
 import io.concordcache.raft.wire.CommandCodec;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.RandomDistribution;
@@ -19,6 +22,9 @@ final class LogGenerator {
     private static final List<Expiry> EXPIRIES = List.of(
             Expiry.BY_RULE, Expiry.UNCHANGED, Expiry.ETERNAL, Expiry.after(0), Expiry.after(3), Expiry.after(12));
     private static final List<Expiry> RULED = EXPIRIES.subList(1, EXPIRIES.size());
+
+    /** The first four are the keys; all serve as prefixes and suffixes. */
+    private static final List<String> KEY_PARTS = List.of("01", "01ff", "01ffb4", "b4", "", "0100", "ff");
 
     private final CacheMachine driver = new CacheMachine(CommandCodec::decodeCommand);
     private final List<LogEntry> entries = new ArrayList<>();
@@ -104,11 +110,17 @@ final class LogGenerator {
                 : caches.get(random.nextInt(caches.size())).id();
     }
 
-    static Bytes key(int index) {
-        return Bytes.wrap(new byte[] {(byte) (index * 60)});
+    private static Bytes key(int index) {
+        return Bytes.wrap(HexFormat.of().parseHex(KEY_PARTS.get(index)));
     }
 
     private Command command(Random random) {
+        if (random.nextInt(40) == 0) {
+            return new Command.SetLevel(FeatureLevel.PREFIX_LOCKS);
+        }
+        if (driver.state().level() >= FeatureLevel.PREFIX_LOCKS && random.nextInt(8) == 0) {
+            return extendedLock(random);
+        }
         Bytes key = key(random.nextInt(4));
         return switch (random.nextInt(34)) {
             case 0 ->
@@ -156,6 +168,41 @@ final class LogGenerator {
                         keys.stream().map(of -> write(random, cache, key(of))).toList());
             }
             default -> write(random, cache(random), key);
+        };
+    }
+
+    private Command extendedLock(Random random) {
+        return new Command.SoftLock(
+                lockId(random),
+                random.nextInt(20),
+                upTo(1, random, () -> slot(random)),
+                List.of(),
+                upTo(
+                        2,
+                        random,
+                        () -> new PrefixLock(
+                                cache(random), keyPart(random), since(random), upTo(2, random, () -> keyPart(random)))),
+                upTo(
+                        10,
+                        random,
+                        () -> new WriteCheck(
+                                new Slot(cache(random), keyPart(random)), random.nextBoolean(), since(random))));
+    }
+
+    private static <T> List<T> upTo(int count, Random random, Supplier<T> next) {
+        return Stream.generate(next).limit(random.nextInt(count + 1)).toList();
+    }
+
+    private static Bytes keyPart(Random random) {
+        return key(random.nextInt(KEY_PARTS.size()));
+    }
+
+    private long since(Random random) {
+        return switch (random.nextInt(5)) {
+            case 0 -> 0;
+            case 1 -> Long.MAX_VALUE;
+            case 2 -> driver.state().lastStamp() + random.nextInt(2);
+            default -> driver.state().lastStamp() - ((long) random.nextInt(20) << 20);
         };
     }
 

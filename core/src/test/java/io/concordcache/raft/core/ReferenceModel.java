@@ -1,6 +1,7 @@
 package io.concordcache.raft.core;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +21,7 @@ final class ReferenceModel {
         final TreeMap<Bytes, Held> locks = new TreeMap<>();
         final TreeMap<Bytes, Long> written = new TreeMap<>();
         final TreeSet<Bytes> contended = new TreeSet<>();
+        final TreeMap<Bytes, Long> writtenPrefixes = new TreeMap<>();
         long floor;
 
         Cache(CacheDefinition definition) {
@@ -27,7 +29,7 @@ final class ReferenceModel {
         }
     }
 
-    record Soft(long until, long ttl, Set<Slot> slots, Set<Long> caches) {}
+    record Soft(long until, long ttl, Set<Slot> slots, Set<Long> caches, Set<Slot> prefixes) {}
 
     final TreeMap<Long, Cache> caches = new TreeMap<>();
     private final TreeMap<LockId, Soft> soft = new TreeMap<>();
@@ -36,6 +38,7 @@ final class ReferenceModel {
     private final TreeMap<ClientId, Long> clients = new TreeMap<>();
 
     long last;
+    private int level = 1;
     private List<Change> changes = new ArrayList<>();
 
     Applied apply(LogEntry entry) {
@@ -125,8 +128,13 @@ final class ReferenceModel {
             clients.put(new ClientId(0, last), now());
             return List.of(new Outcome(Outcome.Status.HELD, 0, null, last));
         }
+        if (command instanceof Command.SetLevel set) {
+            boolean raises = set.target() > level;
+            level = Math.max(level, set.target());
+            return List.of(outcome(raises ? Outcome.Status.HELD : Outcome.Status.FAILED));
+        }
         if (command instanceof Command.Tick) {
-            return List.of(outcome(Outcome.Status.HELD));
+            return List.of(level < 3 ? outcome(Outcome.Status.HELD) : stamped(Outcome.Status.HELD));
         }
         if (command instanceof Command.LockKey lock) {
             Cache cache = caches.get(lock.cacheId());
@@ -179,7 +187,9 @@ final class ReferenceModel {
 
     private void clear(long id, Cache cache) {
         cache.entries.clear();
-        cache.locks.clear();
+        if (level < 2) {
+            cache.locks.clear();
+        }
         soft.values()
                 .forEach(lock -> lock.slots().forEach(slot -> {
                     if (slot.cacheId() == id) {
@@ -196,8 +206,56 @@ final class ReferenceModel {
                 .count();
     }
 
-    private boolean isWholeHeld(long cacheId) {
-        return soft.values().stream().anyMatch(lock -> lock.caches().contains(cacheId));
+    private static boolean covers(Slot prefix, Slot slot) {
+        return prefix.cacheId() == slot.cacheId()
+                && slot.key().toString().startsWith(prefix.key().toString());
+    }
+
+    /** Returns whether the slot is held with its cache or with a prefix. */
+    private boolean isCovered(Slot slot) {
+        return soft.values().stream()
+                .anyMatch(lock -> lock.caches().contains(slot.cacheId())
+                        || lock.prefixes().stream().anyMatch(prefix -> covers(prefix, slot)));
+    }
+
+    private long lastWrite(Slot slot) {
+        Cache cache = caches.get(slot.cacheId());
+        return cache.writtenPrefixes.entrySet().stream()
+                .filter(of -> covers(new Slot(slot.cacheId(), of.getKey()), slot))
+                .mapToLong(Map.Entry::getValue)
+                .reduce(Math.max(cache.written.getOrDefault(slot.key(), 0L), cache.floor), Math::max);
+    }
+
+    /** For a prefix, tries all keys and prefixes that were ever locked or written. */
+    private boolean fails(WriteCheck check) {
+        long id = check.slot().cacheId();
+        List<Slot> tried = new ArrayList<>(List.of(check.slot()));
+        if (check.isPrefix()) {
+            soft.values().forEach(lock -> tried.addAll(lock.slots()));
+            soft.values().forEach(lock -> tried.addAll(lock.prefixes()));
+            caches.get(id).written.keySet().forEach(key -> tried.add(new Slot(id, key)));
+            caches.get(id).writtenPrefixes.keySet().forEach(key -> tried.add(new Slot(id, key)));
+        }
+        return tried.stream()
+                .filter(slot -> covers(check.slot(), slot))
+                .anyMatch(slot -> holders(slot) > 0 || isCovered(slot) || check.since() <= lastWrite(slot));
+    }
+
+    private void lockPrefix(Soft holder, PrefixLock lock) {
+        Slot prefix = new Slot(lock.cacheId(), lock.prefix());
+        Cache cache = caches.get(lock.cacheId());
+        holder.prefixes().add(prefix);
+        soft.values().stream()
+                .flatMap(each -> each.slots().stream())
+                .filter(slot -> covers(prefix, slot))
+                .forEach(slot -> cache.contended.add(slot.key()));
+        new TreeMap<>(cache.entries).forEach((key, entry) -> {
+            Slot slot = new Slot(lock.cacheId(), key);
+            boolean hasSuffix = lock.suffixes().stream().map(Bytes::toString).anyMatch(key.toString()::endsWith);
+            if (covers(prefix, slot) && (hasSuffix || entry.version() >= lock.since())) {
+                remove(slot);
+            }
+        });
     }
 
     private Outcome softLock(Command.SoftLock lock) {
@@ -205,19 +263,27 @@ final class ReferenceModel {
             return stamped(Outcome.Status.FAILED);
         }
         boolean known = lock.caches().stream().allMatch(caches::containsKey)
+                && lock.prefixes().stream().allMatch(prefix -> caches.containsKey(prefix.cacheId()))
+                && lock.checks().stream()
+                        .allMatch(check -> caches.containsKey(check.slot().cacheId()))
                 && lock.slots().stream().allMatch(slot -> caches.containsKey(slot.cacheId()));
         if (!known) {
             return outcome(Outcome.Status.NO_CACHE);
         }
-        Soft before = soft.getOrDefault(lock.id(), new Soft(0, 0, Set.of(), Set.of()));
+        BitSet failed = new BitSet();
+        for (int i = 0; i < lock.checks().size(); i++) {
+            failed.set(i, fails(lock.checks().get(i)));
+        }
+        Soft before = soft.getOrDefault(lock.id(), new Soft(0, 0, Set.of(), Set.of(), Set.of()));
         Soft now = new Soft(
                 plus(lock.ttlMillis()),
                 lock.ttlMillis(),
                 new TreeSet<>(before.slots()),
-                new TreeSet<>(before.caches()));
+                new TreeSet<>(before.caches()),
+                new TreeSet<>(before.prefixes()));
         for (Slot slot : lock.slots()) {
             if (!now.slots().contains(slot)) {
-                if (holders(slot) > 0 || isWholeHeld(slot.cacheId())) {
+                if (holders(slot) > 0 || isCovered(slot)) {
                     caches.get(slot.cacheId()).contended.add(slot.key());
                 }
                 now.slots().add(slot);
@@ -230,7 +296,8 @@ final class ReferenceModel {
                 clear(id, caches.get(id));
             }
         }
-        return stamped(Outcome.Status.HELD);
+        lock.prefixes().forEach(prefix -> lockPrefix(now, prefix));
+        return new Outcome(Outcome.Status.HELD, 0, failed.isEmpty() ? null : Bytes.wrap(failed.toByteArray()), last);
     }
 
     private void remove(Slot slot) {
@@ -252,9 +319,7 @@ final class ReferenceModel {
             if (cache == null) {
                 continue;
             }
-            boolean sure = holders(slot) == 1
-                    && !cache.contended.contains(slot.key())
-                    && last > Math.max(cache.floor, cache.written.getOrDefault(slot.key(), 0L));
+            boolean sure = holders(slot) == 1 && !cache.contended.contains(slot.key()) && last > lastWrite(slot);
             Bytes value = null;
             for (Command.Fill fill : unlock.fills()) {
                 value = fill.slot().equals(slot) ? fill.value() : value;
@@ -267,10 +332,7 @@ final class ReferenceModel {
         release(lock, last);
         for (Slot mark : unlock.marks()) {
             Cache cache = caches.get(mark.cacheId());
-            if (cache != null
-                    && holders(mark) == 0
-                    && !isWholeHeld(mark.cacheId())
-                    && last >= Math.max(cache.floor, cache.written.getOrDefault(mark.key(), 0L))) {
+            if (cache != null && holders(mark) == 0 && !isCovered(mark) && last >= lastWrite(mark)) {
                 fill(mark, Bytes.EMPTY);
             }
         }
@@ -278,6 +340,12 @@ final class ReferenceModel {
     }
 
     private void release(Soft lock, long written) {
+        for (Slot prefix : lock.prefixes()) {
+            Cache cache = caches.get(prefix.cacheId());
+            if (cache != null) {
+                cache.writtenPrefixes.merge(prefix.key(), written, Math::max);
+            }
+        }
         for (Slot slot : lock.slots()) {
             Cache cache = caches.get(slot.cacheId());
             if (cache != null) {
@@ -314,10 +382,10 @@ final class ReferenceModel {
 
     private Outcome putFromLoad(Cache cache, Command.PutFromLoad put) {
         Slot slot = put.slot();
-        if (holders(slot) > 0 || isWholeHeld(slot.cacheId())) {
+        if (holders(slot) > 0 || isCovered(slot)) {
             return stamped(Outcome.Status.LOCKED);
         }
-        if (put.began() <= Math.max(cache.floor, cache.written.getOrDefault(slot.key(), 0L))) {
+        if (put.began() <= lastWrite(slot)) {
             return stamped(Outcome.Status.FAILED);
         }
         Entry before = cache.entries.get(slot.key());

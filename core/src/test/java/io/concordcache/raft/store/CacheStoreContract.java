@@ -15,7 +15,9 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.WriteCheck;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,6 +80,11 @@ public abstract class CacheStoreContract {
 
     private long create(String cacheName) {
         return store.execute(new Command.CreateCache(definition(cacheName))).afterVersion();
+    }
+
+    private long createUnpartitioned() {
+        return store.execute(new Command.CreateCache(CacheDefinition.named(name + "-region")))
+                .afterVersion();
     }
 
     protected static Bytes bytes(String text) {
@@ -482,6 +489,44 @@ public abstract class CacheStoreContract {
                         .held())
                 .isFalse();
         assertThat(get("k", LINEARIZABLE)).isEqualTo("new");
+    }
+
+    @Test
+    void aPrefixLockRemovesOnlyItsEntriesFromNearCaches() {
+        long region = createUnpartitioned();
+        List<Bytes> keys = List.of(bytes("a1"), bytes("a2"), bytes("b1"));
+        keys.forEach(key -> store.execute(new Command.PutFromLoad(new Slot(region, key), region + 1, key)));
+        List<ReadLevel> levels = List.of(LINEARIZABLE, ReadLevel.SESSION);
+        try (EntryReader reader = store.reader(region, new NearBounds(10, PATIENCE))) {
+            levels.forEach(level -> assertThat(keys).allMatch(key -> reader.get(key, level) != null));
+
+            PrefixLock prefix = new PrefixLock(region, bytes("a"), Long.MAX_VALUE, List.of(bytes("1")));
+            store.execute(new Command.SoftLock(
+                    new LockId(region, 1), 60_000, List.of(), List.of(), List.of(prefix), List.of()));
+
+            levels.forEach(level -> assertThat(keys)
+                    .filteredOn(key -> reader.get(key, level) == null)
+                    .containsExactly(bytes("a1")));
+        }
+    }
+
+    @Test
+    void failedChecksReachTheCallerOfASmallAndOfAChunkedLock() {
+        long region = createUnpartitioned();
+        Slot written = new Slot(region, bytes("a1"));
+        long since = store.execute(new Command.Invalidate(written)).afterVersion();
+        List<WriteCheck> checks = List.of(
+                new WriteCheck(written, false, since + 1),
+                new WriteCheck(written, false, since),
+                new WriteCheck(new Slot(region, bytes("a")), true, since));
+        for (int kilobytes : List.of(0, 4096)) {
+            List<Bytes> suffixes = Collections.nCopies(kilobytes, Bytes.wrap(new byte[1024]));
+            List<PrefixLock> prefixes = List.of(new PrefixLock(region, bytes("b"), 0, suffixes));
+            Outcome outcome = store.execute(
+                    new Command.SoftLock(new LockId(region, 1), 60_000, List.of(), List.of(), prefixes, checks));
+            assertThat(outcome.held()).isTrue();
+            assertThat(outcome.beforeValue()).isEqualTo(Bytes.wrap(new byte[] {0b110}));
+        }
     }
 
     @Test

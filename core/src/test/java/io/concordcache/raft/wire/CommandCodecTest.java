@@ -9,6 +9,7 @@ import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import java.nio.ByteBuffer;
@@ -231,5 +232,15 @@ class CommandCodecTest {
         assertThatThrownBy(() -> new LogEntry(0, unregistered, 0, 0, List.of(create)))
                 .hasMessageContaining("CreateCache")
                 .hasMessageNotContaining("forged");
+    }
+
+    @Test
+    void aLevel1SoftLockWithTheTagOfLevel4IsRefused() {
+        Bytes plain = CommandCodec.encodeCommand(new Command.SoftLock(new LockId(1, 1), 1, List.of(), List.of()));
+        byte[] bytes = java.util.Arrays.copyOf(plain.unwrap(), plain.length() + 2); // two empty lists
+        bytes[0] = 20;
+        assertThatThrownBy(() -> CommandCodec.decodeCommand(Bytes.wrap(bytes)))
+                .isInstanceOf(CorruptDataException.class)
+                .hasMessageContaining("needs a prefix or a check");
     }
 }

@@ -8,6 +8,7 @@ import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.ShardCommand;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -81,6 +82,20 @@ class FrozenFeatureLevelTest {
     void releasedCommandsStayAvailableAtTheFrozenLevel() throws IOException {
         assertThat(commands(GoldenBytesTest.goldenEntries().subList(0, FROZEN_GOLDEN_ENTRIES)))
                 .allMatch(command -> command.level() <= FROZEN_LEVEL);
+    }
+
+    @Test
+    void newFormsOfReleasedCommandsNeedTheNextLevel() throws IOException {
+        List<LogEntry> golden = GoldenBytesTest.goldenEntries();
+        assertThat(commands(golden.subList(FROZEN_GOLDEN_ENTRIES, golden.size())))
+                .allMatch(command -> command.level() > FROZEN_LEVEL || command instanceof Command.SetLevel);
+    }
+
+    @Test
+    void backupsHaveNoNewRecords() throws IOException {
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        SnapshotCodec.writeBackup(GoldenSamples.machineWithPrefixes().view(), "cluster", backup);
+        assertThat(recordTags(backup.toByteArray())).allMatch(tag -> tag < FROZEN_SNAPSHOT_TAGS);
     }
 
     @Test

@@ -40,7 +40,8 @@ class GoldenBytesTest {
             "snapshot-2.hex",
             "snapshot-2-shards.hex",
             "snapshot-2-locks.hex",
-            "snapshot-3-shards.hex");
+            "snapshot-3-shards.hex",
+            "snapshot-4-prefixes.hex");
 
     private static final int MESSAGE_TYPES_OF_0_1_0 = 27; // 15 requests, 12 responses
     private static final String CLUSTER = "cluster";
@@ -225,7 +226,9 @@ class GoldenBytesTest {
     /** Compares the first lines with their expected decoded values. */
     @Test
     void oldLogEntriesDecodeToTheExpectedValues() throws IOException {
-        assertThat(goldenEntries()).startsWith(GoldenSamples.ENTRIES.toArray(new LogEntry[0]));
+        assertThat(goldenEntries())
+                .startsWith(GoldenSamples.ENTRIES.toArray(new LogEntry[0]))
+                .containsSequence(GoldenSamples.LEVEL_4_ENTRIES);
     }
 
     /** It pins the hash of keys, too. */
@@ -282,5 +285,13 @@ class GoldenBytesTest {
         assertThat(read.state().shards().isSuspended()).isTrue();
         assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
         assertThat(SnapshotCodecTest.write(ShardSamples.suspendedMachine())).isEqualTo(bytes);
+    }
+
+    @Test
+    void aSnapshotWithPrefixLocksRoundTrips(@TempDir Path directory) throws IOException {
+        byte[] bytes = snapshot("snapshot-4-prefixes.hex");
+        CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot.bin"), bytes), "cluster");
+        assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
+        assertThat(SnapshotCodecTest.write(GoldenSamples.machineWithPrefixes())).isEqualTo(bytes);
     }
 }

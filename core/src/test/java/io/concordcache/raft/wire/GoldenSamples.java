@@ -11,7 +11,9 @@ import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.WriteCheck;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -74,6 +76,25 @@ final class GoldenSamples {
             entry(new Command.PutFromLoad(new Slot(CACHE, KEY), 1_700_000_000_000L << 20, VALUE)),
             entry(new Command.Invalidate(new Slot(CACHE, KEY))));
 
+    static final List<LogEntry> LEVEL_4_ENTRIES = List.of(
+            entry(new Command.SetLevel(4)),
+            entry(new Command.SoftLock(
+                    new LockId(7, 1),
+                    60_000,
+                    List.of(new Slot(CACHE, KEY)),
+                    List.of(CACHE + 1),
+                    List.of(new PrefixLock(CACHE, KEY, Long.MAX_VALUE, List.of(VALUE, KEY))),
+                    List.of())),
+            entry(new Command.SoftLock(
+                    new LockId(7, 1),
+                    60_000,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(
+                            new WriteCheck(new Slot(CACHE, KEY), false, 5),
+                            new WriteCheck(new Slot(CACHE, VALUE), true, 6)))));
+
     private GoldenSamples() {}
 
     /** Returns a state with the snapshot records of soft locks, read leases and chunked commands. */
@@ -93,6 +114,22 @@ final class GoldenSamples {
                 new Command.RenewLease("m1", 5, 1_000),
                 new Command.Part(0, 0, 2, VALUE));
         machine.apply(new LogEntry(1_001, client, 2, 1, commands));
+        return machine;
+    }
+
+    /** Returns a state with a held prefix, a released one, and the outcome of a failed check. */
+    static CacheMachine machineWithPrefixes() {
+        CacheMachine machine = machineWithLocks();
+        long cache = machine.state().cache("region").id();
+        List<PrefixLock> held = List.of(new PrefixLock(cache, KEY, 0, List.of()));
+        List<PrefixLock> released = List.of(new PrefixLock(cache, VALUE, 0, List.of()));
+        List<WriteCheck> checks = List.of(new WriteCheck(new Slot(cache, KEY), true, 0));
+        List<Command> commands = List.of(
+                new Command.SetLevel(4),
+                new Command.SoftLock(new LockId(7, 1), 60_000, List.of(), List.of(), held, checks),
+                new Command.SoftLock(new LockId(7, 4), 60_000, List.of(), List.of(), released, List.of()),
+                new Command.SoftUnlock(new LockId(7, 4), List.of(), List.of()));
+        machine.apply(new LogEntry(1_002, new ClientId(1, 2), 3, 2, commands));
         return machine;
     }
 

@@ -10,7 +10,9 @@ import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.WriteCheck;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -111,13 +113,20 @@ final class WireArbitraries {
         Arbitrary<LockId> lockIds = Combinators.combine(ids, Arbitraries.longs().between(0, Long.MAX_VALUE))
                 .as(LockId::new);
         Arbitrary<Slot> slots = Combinators.combine(ids, bytes()).as(Slot::new);
+        Arbitrary<PrefixLock> prefixes = Combinators.combine(
+                        ids, bytes(), ids, bytes().list().ofMaxSize(3))
+                .as(PrefixLock::new);
+        Arbitrary<WriteCheck> checks =
+                Combinators.combine(slots, Arbitraries.of(true, false), ids).as(WriteCheck::new);
         all.put(
                 Command.SoftLock.class,
                 Combinators.combine(
                                 lockIds,
                                 Arbitraries.longs().between(0, Long.MAX_VALUE),
                                 slots.list().ofMaxSize(4),
-                                ids.list().ofMaxSize(3))
+                                ids.list().ofMaxSize(3),
+                                prefixes.list().ofMaxSize(2),
+                                checks.list().ofMaxSize(2))
                         .as(Command.SoftLock::new));
         all.put(
                 Command.SoftUnlock.class,

@@ -3,7 +3,10 @@ package io.concordcache.raft.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.lease.EntryDigest;
 import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.link.MemberChannels;
@@ -82,6 +85,32 @@ class ClientLeaseIT {
                 TextCache.put(member, cache, "quiet", "7");
                 awaitCopy(reader, "quiet");
                 assertThat(number(reader, "nothing")).isEqualTo(-1);
+            }
+        }
+    }
+
+    @Test
+    void oneReadRevalidatesAllEntriesThatSurviveAPrefixLock() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(1);
+                ClientStore client = client(cluster)) {
+            CacheStore member = cluster.store("m1");
+            long cache = TextCache.create(member);
+            List<String> keys = List.of("a1", "a2", "a3", "b1", "b2");
+            keys.forEach(key -> TextCache.put(member, cache, key, "7"));
+            try (EntryReader reader = client.reader(cache, BOUNDS)) {
+                keys.forEach(key -> awaitCopy(reader, key));
+                PrefixLock prefix =
+                        new PrefixLock(cache, TextCache.bytes("a"), Long.MAX_VALUE, List.of(TextCache.bytes("1")));
+                // Repeats the lock too, in case the lease lapses in between.
+                await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+                    member.execute(new Command.SoftLock(
+                            new LockId(1, 1), 60_000, List.of(), List.of(), List.of(prefix), List.of()));
+
+                    assertThat(number(reader, "a1")).isEqualTo(-1);
+                    long before = reader.copyHits();
+                    assertThat(keys.subList(1, keys.size())).allMatch(key -> number(reader, key) == 7);
+                    assertThat(reader.copyHits() - before).isEqualTo(keys.size() - 1);
+                });
             }
         }
     }

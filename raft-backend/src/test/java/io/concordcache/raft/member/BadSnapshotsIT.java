@@ -5,6 +5,7 @@ import static io.concordcache.raft.member.TextCache.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.ratis.log.LogFiles;
 import io.concordcache.raft.ratis.storage.Directories;
 import io.concordcache.raft.ratis.storage.SnapshotFile;
@@ -134,7 +135,7 @@ class BadSnapshotsIT extends FilesFixture {
     void aSnapshotOfANewerReleaseIsRefused() throws IOException {
         stopped(alone(50));
         Damage.OF_A_NEWER_FORMAT.apply(directory());
-        refuses(alone(50), "snapshot.", "feature level above 3", "start the newer release");
+        refuses(alone(50), "snapshot.", "feature level above " + FeatureLevel.LATEST, "start the newer release");
     }
 
     @Test

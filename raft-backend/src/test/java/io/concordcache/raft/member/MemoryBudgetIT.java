@@ -13,6 +13,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.Durability;
@@ -141,6 +142,10 @@ class MemoryBudgetIT {
         LockId id = new LockId(store.lastStamp(), cache);
         Slot slot = new Slot(cache, key(-1));
         store.execute(new Command.SoftLock(id, 60_000, List.of(slot), List.of()));
+        PrefixLock prefix = new PrefixLock(cache, key(-2), Long.MAX_VALUE, List.of(key(-2)));
+        assertThat(store.execute(new Command.SoftLock(id, 60_000, List.of(), List.of(), List.of(prefix), List.of()))
+                        .held())
+                .isTrue();
         Command.Fill fill = new Command.Fill(slot, Bytes.wrap(new byte[2 * VALUE]));
         assertThat(store.execute(new Command.SoftUnlock(id, List.of(fill), List.of()))
                         .held())

@@ -15,7 +15,10 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.core.WriteCheck;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
@@ -118,6 +121,7 @@ class ShardFaultsIT {
     }
 
     private static void refusesDirectAccess(ShardedCluster cluster, TestCache cache) {
+        WriteCheck check = new WriteCheck(new Slot(cache.id(), key(0)), false, 0);
         try (ClientStore plain = ClientStore.connect(cluster.clientSettings())) {
             for (CacheStore direct : List.of(plain, cluster.group("home").store("home1"))) {
                 List<ThrowingCallable> calls = List.of(
@@ -129,6 +133,8 @@ class ShardFaultsIT {
                         () -> direct.keys(cache.id(), ReadLevel.LINEARIZABLE),
                         () -> direct.execute(cache.put(key(0), Condition.ANY)),
                         () -> direct.execute(new Command.LockKey(cache.id(), key(0), 1)),
+                        () -> direct.execute(new Command.SoftLock(
+                                new LockId(1, 1), 1, List.of(), List.of(), List.of(), List.of(check))),
                         () -> direct.execute(new Command.Clear(cache.id())));
                 assertThat(calls).allSatisfy(call -> assertRejected(call, Reason.PARTITIONED, "'big' is partitioned"));
             }

@@ -75,6 +75,8 @@ final class ShardRules {
         command.touches(check);
         if (command instanceof Command.LockKey lock) {
             check.cache(lock.cacheId());
+        } else if (command instanceof Command.SoftLock lock) {
+            lock.checks().forEach(each -> check.cache(each.slot().cacheId()));
         }
     }
 }

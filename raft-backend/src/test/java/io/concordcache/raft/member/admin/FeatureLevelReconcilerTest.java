@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FeatureLevelReconcilerTest {
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2, 3, 4})
     void aNewClusterStartsAtTheHighestLevelOfItsOldestMember(int supported) {
         AtomicInteger level = new AtomicInteger(1);
 
