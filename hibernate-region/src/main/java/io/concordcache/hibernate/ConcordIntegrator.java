@@ -7,6 +7,7 @@ import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.event.EmptyCollectionListener;
 import io.concordcache.hibernate.event.InsertRefreshListener;
 import io.concordcache.hibernate.event.NaturalIdDeleteListener;
+import io.concordcache.hibernate.event.RowSnapshotListener;
 import io.concordcache.hibernate.event.SkippedColumnListener;
 import io.concordcache.hibernate.event.WatchedInsertListener;
 import io.concordcache.raft.log.Log;
@@ -59,6 +60,9 @@ public final class ConcordIntegrator implements Integrator {
         events.prependListeners(EventType.POST_LOAD, repairs);
         events.prependListeners(EventType.INIT_COLLECTION, new EmptyCollectionListener());
         events.appendListeners(EventType.PRE_UPDATE, new SkippedColumnListener());
+        RowSnapshotListener snapshots = new RowSnapshotListener(regions.cacheOf(sessionFactory)::mapping);
+        events.prependListeners(EventType.POST_LOAD, snapshots);
+        events.prependListeners(EventType.POST_INSERT, snapshots);
         events.appendListeners(EventType.REFRESH, new InsertRefreshListener());
         events.appendListeners(EventType.POST_INSERT, new WatchedInsertListener());
         boolean hasNaturalIds =

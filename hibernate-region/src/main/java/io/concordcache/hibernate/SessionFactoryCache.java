@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.change.ChangeMetrics;
 import io.concordcache.hibernate.change.ChangePoller;
 import io.concordcache.hibernate.codec.KeyCodec;
@@ -14,19 +15,22 @@ import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.HitPathCheck;
+import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
+import io.concordcache.hibernate.statement.ClearReport;
 import io.concordcache.hibernate.statement.StatementInvalidator;
+import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.JdbcOutbox;
+import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.SharedTransaction;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.log.Log;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -131,6 +135,7 @@ final class SessionFactoryCache implements RegionContext {
         sessionFactory().getMappingMetamodel().forEachEntityDescriptor(CacheEntryGuard::install);
         FlushPlanDecorators.install(sessionFactory(), invalidator);
         database().start();
+
         StoreConnection store = store();
         synchronized (regions) {
             regions.forEach(BaseRegion::open);
@@ -142,7 +147,12 @@ final class SessionFactoryCache implements RegionContext {
             }
         }
         if (settings().onUnavailable() == LockFailurePolicy.OUTBOX && store.outbox() == null) {
-            store.setOutbox(JdbcOutbox.start(sessionFactory(), OutboxRow.class, store, settings()));
+            store.setOutbox(JdbcOutbox.start(
+                    sessionFactory(),
+                    OutboxRow.class,
+                    store,
+                    settings(),
+                    mapping().cachedRoles().stream().map(this::handleOf).toList()));
         }
         if (settings.sqlChanges().isEnabled() && changePoller == null) {
             ChangePoller poller =
@@ -154,6 +164,7 @@ final class SessionFactoryCache implements RegionContext {
             poller.start();
             changeMetrics.register(store.store(), poller);
         }
+        ClearReport.of(this).ifPresent(LOG::warn);
     }
 
     /** Adds the triggers for changes by plain SQL to a schema that Hibernate has created or updated. */
@@ -186,7 +197,7 @@ final class SessionFactoryCache implements RegionContext {
         synchronized (regions) {
             wasSchemaReset = true;
             if (isReady) {
-                store().clear(new LinkedHashSet<>(regions));
+                regions.forEach(region -> store().clear(Set.of(RoleHandle.ofRegion(region)), ClearCause.EVICTION));
                 createQuerySpaces();
             }
         }
@@ -268,6 +279,11 @@ final class SessionFactoryCache implements RegionContext {
     @Override
     public CacheMapping mapping() {
         return requireIntegration().get().mapping();
+    }
+
+    @Override
+    public RoleHandle handleOf(Role role) {
+        return DomainAccess.of(sessionFactory(), role).handle();
     }
 
     @Override

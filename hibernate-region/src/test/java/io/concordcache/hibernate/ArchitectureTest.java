@@ -103,7 +103,7 @@ class ArchitectureTest {
             .whereLayer("database")
             .mayOnlyAccessLayers("compat", "mapping", "config")
             .whereLayer("codec")
-            .mayOnlyAccessLayers("compat", "config")
+            .mayOnlyAccessLayers("compat", "mapping", "config")
             .whereLayer("store")
             .mayOnlyAccessLayers("compat", "config", "database")
             .whereLayer("transaction")
@@ -116,9 +116,9 @@ class ArchitectureTest {
             .whereLayer("read")
             .mayOnlyAccessLayers("compat", "mapping", "codec", "store", "transaction", "region")
             .whereLayer("statement")
-            .mayOnlyAccessLayers("compat", "mapping", "database", "transaction", "region", "access")
+            .mayOnlyAccessLayers("compat", "mapping", "database", "codec", "store", "transaction", "region", "access")
             .whereLayer("event")
-            .mayOnlyAccessLayers("compat", "transaction", "access");
+            .mayOnlyAccessLayers("compat", "mapping", "transaction", "access");
 
     @ArchTest
     static final ArchRule NO_PACKAGE_CYCLES =

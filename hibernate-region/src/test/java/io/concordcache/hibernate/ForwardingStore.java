@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Forwards all calls to a store. Subclasses intercept them. */
-class ForwardingStore implements CacheStore {
+public class ForwardingStore implements CacheStore {
     private final CacheStore store;
 
-    ForwardingStore(CacheStore store) {
+    public ForwardingStore(CacheStore store) {
         this.store = store;
     }
 
@@ -105,5 +105,10 @@ class ForwardingStore implements CacheStore {
     @Override
     public void close() {
         store.close();
+    }
+
+    @Override
+    public int featureLevel(long cacheId) {
+        return store.featureLevel(cacheId);
     }
 }

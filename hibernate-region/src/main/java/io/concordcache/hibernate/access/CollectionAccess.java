@@ -4,6 +4,7 @@ import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.transaction.LoadOrigin;
+import io.concordcache.hibernate.transaction.SessionRows;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import java.io.Serializable;
@@ -83,10 +84,7 @@ public final class CollectionAccess extends DomainAccess implements CollectionDa
     @Override
     boolean equalsLoadById(SharedSessionContractImplementor session, RegionKey key, Object value) {
         LoadOrigin origin = TransactionSync.of(session).origin();
-        CollectionPersister collection = Objects.requireNonNull(key.collection());
-        Object[] elements = ((CollectionCacheEntry)
-                        collection.getCacheEntryStructure().destructure(value, session.getFactory()))
-                .getState();
+        Object[] elements = elements(key, value);
         if (elements.length == 0) {
             if (origin.followsSubselect(role().name()) && key.isCacheable() && isReadable(session, key.bytes(), null)) {
                 if (unconfirmed.size() >= MAX_UNCONFIRMED) {
@@ -101,5 +99,26 @@ public final class CollectionAccess extends DomainAccess implements CollectionDa
             case REPEATED -> context().values().areDistinct(elements);
             case PARTIAL -> false;
         };
+    }
+
+    @Override
+    void onRead(SharedSessionContractImplementor session, RegionKey key, Object value) {
+        if (context().mapping().isJoinColumnList(role().name())) {
+            TransactionSync transaction = TransactionSync.of(session);
+            transaction
+                    .locks()
+                    .rows()
+                    .recordCollection(
+                            role().name(),
+                            new SessionRows.Owner(key.parts(), transaction.getCachingTimestamp()),
+                            elements(key, value));
+        }
+    }
+
+    private Object[] elements(RegionKey key, Object value) {
+        return ((CollectionCacheEntry) Objects.requireNonNull(key.collection())
+                        .getCacheEntryStructure()
+                        .destructure(value, context().sessionFactory()))
+                .getState();
     }
 }

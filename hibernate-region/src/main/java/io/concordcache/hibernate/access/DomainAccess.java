@@ -12,11 +12,16 @@ import io.concordcache.hibernate.read.References;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.ValueTag;
+import io.concordcache.hibernate.store.ClearCause;
+import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.hibernate.store.RoleLock;
+import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import jakarta.persistence.CacheStoreMode;
 import java.io.Serializable;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.hibernate.cache.CacheException;
@@ -24,6 +29,7 @@ import org.hibernate.cache.spi.DomainDataRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.CachedDomainDataAccess;
 import org.hibernate.cache.spi.access.SoftLock;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.entity.EntityPersister;
@@ -42,12 +48,33 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     /** Null until the mapping is known. */
     private volatile @Nullable Boolean hasReferences;
 
+    /** Null until the mapping is known. */
+    private volatile @Nullable RoleInvalidator invalidator;
+
     <R extends BaseRegion & DomainDataRegion> DomainAccess(R region, Role role, AccessType type) {
         this.region = region;
         this.hibernateRegion = region;
         this.role = role;
         this.type = type;
         this.tag = new ValueTag(region.context(), mapping -> mapping.signature(role));
+    }
+
+    /** Returns the access strategy of a cached role. */
+    public static DomainAccess of(SessionFactoryImplementor factory, Role role) {
+        return (DomainAccess) Objects.requireNonNull(CacheMapping.access(factory, role));
+    }
+
+    public final RoleInvalidator invalidator() {
+        RoleInvalidator known = invalidator;
+        if (known == null) {
+            known = new RoleInvalidator(region, role);
+            invalidator = known;
+        }
+        return known;
+    }
+
+    public final RoleHandle handle() {
+        return invalidator().handle();
     }
 
     /** Returns the role's query spaces, that is, its tables. */
@@ -79,14 +106,14 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                 && region.isUsable()
                 && context().freshness().allows(role, session.getTenantIdentifierValue() != null)
                 && !isBypassedBy(session, entity)
-                && !TransactionSync.of(session).locks().isPending(region, key);
+                && !TransactionSync.of(session).locks().isPending(handle(), key);
     }
 
     private boolean storesValues() {
         return tag.isAvailable();
     }
 
-    /** Locks the regions that a bulk statement on the role also changes, but that Hibernate does not report. */
+    /** Locks the roles that a bulk statement on the role also changes, but that Hibernate does not report. */
     void lockOwned(SharedSessionContractImplementor session, String roleName) {}
 
     static Bytes bytes(Object key) {
@@ -128,10 +155,19 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             return null;
         }
         Object value = DomainReader.read(this, session, (RegionKey) key);
-        return value != null && context().mapping().limitations().hasSharedMutableState(role)
+        long pendingSince = TransactionSync.of(session).locks().pendingSince(handle());
+        if (value == null
+                || (pendingSince != Long.MAX_VALUE && !region.reader().isOlderThan(bytes(key), pendingSince))) {
+            return null;
+        }
+        onRead(session, (RegionKey) key, value);
+        return context().mapping().limitations().hasSharedMutableState(role)
                 ? context().values().copy(region.getName(), value)
                 : value;
     }
+
+    /** Receives a hit, or a trusted load. */
+    void onRead(SharedSessionContractImplementor session, RegionKey key, Object value) {}
 
     /** Returns false if Hibernate would use a hit for this request wrongly. */
     boolean allowsHit(SharedSessionContractImplementor session, RegionKey key) {
@@ -191,7 +227,8 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         TransactionSync transaction = TransactionSync.of(session);
         // Comes first, because the session must remember untrusted state in an outage too.
         boolean mayCache = equalsLoadById(session, (RegionKey) key, value)
-                && !transaction.locks().hasPending();
+                && isUnchanged(session, bytes(key))
+                && invalidator().isReachable((RegionKey) key);
         if (!storesValues() || !region.isUsable() || isBypassedBy(session, ((RegionKey) key).entity())) {
             return false;
         }
@@ -202,9 +239,13 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                                     + " is read from the database, because Hibernate cannot make a cache key of its identifier. That must be Serializable, and refer only to primary keys");
             return false;
         }
+        if (mayCache) {
+            onRead(session, (RegionKey) key, value);
+        }
         // Hibernate 6.6 has no CacheMode.isRefreshEnabled.
         if (session.getCacheMode().getJpaStoreMode() == CacheStoreMode.REFRESH) {
-            return refresh(transaction, bytes(key), mayCache ? value : null);
+            return refresh(
+                    transaction, bytes(key), mayCache && !transaction.locks().hasPending() ? value : null);
         }
         // Hibernate 6.6 does not pass the minimal-puts setting when it loads entities.
         boolean isMinimal = minimalPutOverride
@@ -218,8 +259,19 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                 && send(transaction, state, () -> region.writer().offerLoad(bytes(key), state, transaction));
     }
 
+    /** Returns false if a load may show the transaction's own changes. The store rejects it if the key is locked later. */
+    private boolean isUnchanged(SharedSessionContractImplementor session, Bytes key) {
+        SessionLocks locks = TransactionSync.of(session).locks();
+        return !locks.hasPending()
+                || (session.isTransactionInProgress()
+                        && !locks.isPending(handle(), key)
+                        && !locks.hasInserted(handle()));
+    }
+
     private boolean send(TransactionSync transaction, Bytes state, BooleanSupplier sending) {
-        return isWatched() ? transaction.reads().sendAfterCommit(state, sending) : sending.getAsBoolean();
+        return isWatched() || transaction.locks().hasPending()
+                ? transaction.reads().sendAfterCommit(state, sending)
+                : sending.getAsBoolean();
     }
 
     /** Returns whether the value that the session has just loaded is known to equal that of the role's own loader. */
@@ -250,37 +302,23 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         return SoftLockPlaceholder.OF_TRANSACTION;
     }
 
-    /** Locks the key, or the region if the same row may be cached under other keys, such as those of other tenants. */
     public final void lock(SharedSessionContractImplementor session, Object key) {
-        TransactionSync transaction = TransactionSync.of(session);
-        boolean isShared = (session.getTenantIdentifierValue() != null || hasTenants())
-                && !context().mapping().isPerTenant(role);
-        if ((isShared || !isCacheable(key) || hasAmbiguousKeys() || transaction.isRootTenant())
-                && transaction.locks().mayWrite()) {
-            transaction.locks().lockAll(region);
-        } else {
-            transaction.locks().lock(region, bytes(key));
-        }
+        invalidator().lock(session, (RegionKey) key);
     }
 
     /** Locks the key of a new row, which no tenant has cached. */
     final void lockNew(SharedSessionContractImplementor session, Object key) {
         TransactionSync transaction = TransactionSync.of(session);
-        if (cachesWrites() && isCacheable(key) && !transaction.isRootTenant()) {
-            transaction.locks().lock(region, bytes(key));
+        if (cachesWrites()
+                && isCacheable(key)
+                && invalidator().isReachable((RegionKey) key)
+                && !transaction.isRootTenant()) {
+            transaction.locks().lock(handle(), bytes(key));
         }
     }
 
-    private boolean hasAmbiguousKeys() {
-        return context().mapping().limitations().hasAmbiguousKeys(role);
-    }
-
-    private boolean hasTenants() {
-        return CacheMapping.hasTenants(context().sessionFactory());
-    }
-
-    public final void lockAll(SharedSessionContractImplementor session) {
-        TransactionSync.of(session).locks().lockAll(region);
+    final void lockAll(SharedSessionContractImplementor session) {
+        TransactionSync.of(session).locks().lockAll(handle(), ClearCause.BULK_STATEMENT);
     }
 
     /** Records the value that the transaction wrote. Returns whether it will be cached, barring a concurrent write. */
@@ -288,7 +326,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         Bytes bytes = value == null || !cachesWrites() || readsOtherValues(session, ((RegionKey) key).entity())
                 ? null
                 : context().values().write(region.getName(), tag.get(), value);
-        boolean isFilled = TransactionSync.of(session).locks().fill(region, bytes(key), bytes);
+        boolean isFilled = TransactionSync.of(session).locks().fill(handle(), bytes(key), bytes);
         if (isFilled && bytes != null && region.isOpen()) {
             region.writer().recordSent(bytes(key), bytes);
         }
@@ -299,13 +337,13 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     public void recordRefresh(SharedSessionContractImplementor session, Object key, Object value) {
         Bytes bytes = cachesWrites() ? context().values().write(region.getName(), tag.get(), value) : null;
         if (bytes != null) {
-            TransactionSync.of(session).locks().recordRefresh(region, bytes(key), bytes);
+            TransactionSync.of(session).locks().recordRefresh(handle(), bytes(key), bytes);
         }
     }
 
     @Override
     public final void unlockItem(SharedSessionContractImplementor session, Object key, @Nullable SoftLock lock) {
-        TransactionSync.of(session).locks().release(region, bytes(key));
+        TransactionSync.of(session).locks().release(handle(), bytes(key));
     }
 
     @Override
@@ -313,12 +351,16 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         lock(session, key); // usually already locked
     }
 
-    /** Also locks collections and query spaces, because a wrapped region factory does not observe bulk statements. */
+    /** Hibernate also names roles that do not read what an HQL statement changes. A native statement may change more than it declares. */
     @Override
     public final void removeAll(SharedSessionContractImplementor session) {
         TransactionSync.of(session).locks().recordWrite();
-        lockAll(session);
-        lockOwned(session, role.name());
+        if (!Callers.isHqlStatement()) {
+            lockAll(session);
+            lockOwned(session, role.name());
+        } else if (role.kind() == Role.Kind.ENTITY) {
+            lockAll(session);
+        }
         if (!session.isEventSource()) {
             // A stateless session does not report the tables that a bulk statement changes.
             String[] tables = Arrays.stream(querySpaces(session.getFactory().getMappingMetamodel(), role.name()))
@@ -339,26 +381,29 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         // released when the transaction completes
     }
 
-    /** Evicts the entry for all tenants. Hibernate evicts single natural ids only for a delete, which also locks them. */
+    /** Evicts the entry for all tenants. */
     @Override
     public void evict(Object key) {
         try {
-            if (role.kind() != Role.Kind.NATURAL_ID && (hasTenants() || hasAmbiguousKeys())) {
-                region.clear();
-            } else {
-                region.invalidate(bytes(key));
-            }
+            invalidator().evict((RegionKey) key);
         } catch (CacheException e) {
             // A stateless refresh must succeed in an outage, but makes the same call as Cache.evict, which must fail.
             if (role.kind() != Role.Kind.ENTITY || !Callers.isStatelessSession()) {
                 throw e;
             }
-            context().store().clearLater(Set.of(region));
+            context().store().clearLater(Set.of(handle()));
         }
     }
 
+    /** An eviction of all entities also reaches the other data in their regions, such as that of renamed roles. */
     @Override
     public final void evictAll() {
-        region.clear();
+        boolean coversRegion = handle().isAlone() || Callers.isEvictionOfAll();
+        context()
+                .store()
+                .evict(
+                        new RoleHandle(region, handle().name(), handle().prefix(), coversRegion),
+                        RoleLock.ALL,
+                        ClearCause.EVICTION);
     }
 }

@@ -5,6 +5,7 @@ import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.WatchedTable;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.store.ChangeReplay;
+import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
@@ -199,7 +200,7 @@ public final class ChangePoller implements AutoCloseable {
                 changes.add(RowChange.ofWholeTable(tables.get(i).name()));
             }
         }
-        ChangeReplay.invalidate(store, translator.translate(changes));
+        ChangeReplay.invalidate(store, translator.translate(changes), ClearCause.PLAIN_SQL);
         context.freshness()
                 .recordPoll(
                         beganNanos,

@@ -14,6 +14,7 @@ import io.concordcache.hibernate.mapping.WatchedTable;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.store.Outbox;
 import io.concordcache.hibernate.store.RegionHandle;
+import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreMetrics;
@@ -23,7 +24,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the keys, regions and query spaces that changed rows invalidate. Thread-safe. */
+/** Finds the keys, roles and query spaces that changed rows invalidate. Thread-safe. */
 final class ChangeTranslator {
     private static final UUID THIS_JVM = UUID.randomUUID();
 
@@ -100,8 +100,7 @@ final class ChangeTranslator {
     }
 
     private RegionHandle regionOf(Role role) {
-        return (RegionHandle) Objects.requireNonNull(CacheMapping.access(context.sessionFactory(), role))
-                .getRegion();
+        return context.handleOf(role).region();
     }
 
     /** Ignores the tables that only other applications watch. */
@@ -111,7 +110,7 @@ final class ChangeTranslator {
             for (WatchedTable table : tables.getOrDefault(change.table(), List.of())) {
                 if (timestamps != null) {
                     for (String space : table.spaces()) {
-                        items.add(new Outbox.Item(timestamps.cacheName(), KeyCodec.ofQuerySpace(space), true));
+                        items.add(new Outbox.Item(RoleHandle.ofRegion(timestamps), KeyCodec.ofQuerySpace(space)));
                     }
                 }
                 for (Dependency dependency : context.mapping().graph().dependenciesOn(table.name())) {
@@ -141,8 +140,8 @@ final class ChangeTranslator {
     }
 
     private void addKeys(RowChange change, WatchedTable table, Dependency dependency, Set<Outbox.Item> items) {
-        String cache = regionOf(dependency.role()).cacheName();
-        Outbox.Item wholeRegion = new Outbox.Item(cache, null, false);
+        RoleHandle role = context.handleOf(dependency.role());
+        Outbox.Item wholeRole = new Outbox.Item(role, null);
         List<WatchedTable.Key> keys = table.keys().stream()
                 .filter(key -> key.role().equals(dependency.role()))
                 .toList();
@@ -150,14 +149,14 @@ final class ChangeTranslator {
                 || change.type() == null
                 || !(dependency.isPerEntry() || dependency.use() == Dependency.Use.ELEMENTS)
                 || context.mapping().loaderSql(dependency.role()) != null) {
-            items.add(wholeRegion);
-        } else if (!items.contains(wholeRegion)) {
+            items.add(wholeRole);
+        } else if (!items.contains(wholeRole)) {
             try {
                 keys.forEach(key -> change.images()
-                        .forEach(image -> encode(table, key, image)
-                                .ifPresent(bytes -> items.add(new Outbox.Item(cache, bytes, false)))));
+                        .forEach(image ->
+                                encode(table, key, image).ifPresent(bytes -> items.add(new Outbox.Item(role, bytes)))));
             } catch (IllegalArgumentException notConvertible) {
-                items.add(wholeRegion);
+                items.add(wholeRole);
             }
         }
     }
@@ -177,17 +176,7 @@ final class ChangeTranslator {
                 : value(table, tenantColumn, image)
                         .orElseThrow(IllegalArgumentException::new)
                         .toString();
-        return Optional.of(
-                key.role().kind() == Role.Kind.ENTITY
-                        ? context.keys().ofEntityParts(parts, entity(key.role()), tenant)
-                        : context.keys()
-                                .ofCollectionParts(
-                                        parts,
-                                        context.sessionFactory()
-                                                .getMappingMetamodel()
-                                                .getCollectionDescriptor(
-                                                        key.role().name()),
-                                        tenant));
+        return Optional.of(context.keys().ofParts(parts, key.role(), tenant));
     }
 
     private Optional<Object> value(WatchedTable table, KeyColumn column, Map<String, Optional<String>> image) {

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.codec;
 
 import io.concordcache.hibernate.compat.QueryCacheInternals;
+import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.marshal.EncodingWriter;
 import io.concordcache.raft.marshal.MarshalException;
@@ -83,9 +84,13 @@ public final class KeyCodec {
     public RegionKey ofNaturalId(Object values, EntityPersister persister, SharedSessionContractImplementor session) {
         NaturalIdCollector parts = new NaturalIdCollector();
         persister.getNaturalIdMapping().addToCacheKey(parts, values, session);
+        Object[] flat = parts.values.toArray();
         return new RegionKey(
-                encode('N', persister.getRootEntityName(), session.getTenantIdentifier(), parts.values.toArray()),
-                values);
+                encode('N', persister.getRootEntityName(), session.getTenantIdentifier(), flat),
+                values,
+                flat,
+                null,
+                null);
     }
 
     /** Returns the key of a table's timestamp. */
@@ -114,6 +119,33 @@ public final class KeyCodec {
         writeElement(out, tenant);
         writeElement(out, parts);
         return Bytes.wrap(out.toBytes());
+    }
+
+    /** Returns what all keys of a role, and no others, begin with. */
+    public Bytes prefix(Role role) {
+        EncodingWriter out = new EncodingWriter(64);
+        out.writeByte(letter(role)).writeRaw(encodedRole(role.name()));
+        return Bytes.wrap(out.toBytes());
+    }
+
+    /** Returns what the keys of a disassembled identifier end with, for any tenant. */
+    public Bytes suffix(Object parts) {
+        EncodingWriter out = new EncodingWriter(32);
+        writeElement(out, parts);
+        return Bytes.wrap(out.toBytes());
+    }
+
+    /** As {@link #ofEntityParts}, for any role. */
+    public Bytes ofParts(Object parts, Role role, @Nullable String tenant) {
+        return encode(letter(role), role.name(), tenant, parts);
+    }
+
+    private static char letter(Role role) {
+        return switch (role.kind()) {
+            case ENTITY -> 'E';
+            case COLLECTION -> 'C';
+            case NATURAL_ID -> 'N';
+        };
     }
 
     private byte[] encodedRole(String role) {

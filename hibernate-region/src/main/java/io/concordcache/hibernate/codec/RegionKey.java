@@ -20,10 +20,6 @@ public final class RegionKey {
     private final @Nullable EntityPersister entity;
     private final @Nullable CollectionPersister collection;
 
-    RegionKey(Bytes bytes, Object origin) {
-        this(bytes, origin, origin, null, null);
-    }
-
     RegionKey(
             Bytes bytes,
             Object origin,
@@ -51,7 +47,7 @@ public final class RegionKey {
         return collection;
     }
 
-    /** Returns the disassembled identifier of an entity or collection. */
+    /** Returns the disassembled identifier or natural id. */
     public Object parts() {
         return parts;
     }

@@ -25,6 +25,34 @@ public final class Callers {
         return isCalledFrom(Coupling.PERSIST::hasName);
     }
 
+    /** Returns whether Hibernate announces an HQL or criteria statement, rather than a native one. */
+    public static boolean isHqlStatement() {
+        return isInCall(frame -> frame.getClassName().startsWith("org.hibernate.query.sqm.")
+                && frame.getClassName().endsWith("QueryPlan"));
+    }
+
+    /** Returns whether an update comes from an upsert, and so may insert its row. */
+    public static boolean isUpsert() {
+        return isInCall(frame -> frame.getMethodName().startsWith("upsert"));
+    }
+
+    /** Returns whether the application evicts all entities or regions. */
+    public static boolean isEvictionOfAll() {
+        return StackWalker.getInstance()
+                .walk(frames -> inHibernate(frames)
+                        .limit(2L * DEPTH)
+                        .anyMatch(frame -> frame.getMethodName().startsWith("evictAll")
+                                && frame.getClassName().startsWith("org.hibernate.")));
+    }
+
+    /** Tests Hibernate's innermost consecutive frames. */
+    private static boolean isInCall(Predicate<StackWalker.StackFrame> test) {
+        return StackWalker.getInstance()
+                .walk(frames -> inHibernate(frames)
+                        .takeWhile(frame -> frame.getClassName().startsWith("org.hibernate."))
+                        .anyMatch(test));
+    }
+
     private static boolean isCalledFrom(Predicate<String> method) {
         return StackWalker.getInstance()
                 .walk(frames -> inHibernate(frames).limit(DEPTH).anyMatch(frame -> method.test(frame.getMethodName())));

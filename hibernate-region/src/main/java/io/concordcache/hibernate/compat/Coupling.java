@@ -66,6 +66,12 @@ enum Coupling {
     TABLE_NAME(Need.GRAPH_FLUSH, "action.queue.spi.meta.EntityTableDescriptor#name/0"),
     OPERATION_KIND(Need.GRAPH_FLUSH, "action.queue.spi.plan.FlushOperation#getKind/0"),
     OPERATION_TABLE(Need.GRAPH_FLUSH, "action.queue.spi.plan.FlushOperation#getTableExpression/0"),
+    OPERATION_TABLE_DESCRIPTOR(Need.GRAPH_FLUSH, "action.queue.spi.plan.FlushOperation#getMutatingTableDescriptor/0"),
+    OPERATION_STATEMENT(Need.GRAPH_FLUSH, "action.queue.spi.plan.FlushOperation#getJdbcOperation/0"),
+    OPERATION_BIND_PLAN(Need.GRAPH_FLUSH, "action.queue.spi.plan.FlushOperation#getBindPlan/0"),
+    BIND_VALUES(Need.GRAPH_FLUSH, "action.queue.spi.bind.BindPlan#bindValues/3"),
+    NEW_BINDINGS(Need.GRAPH_FLUSH, "action.queue.spi.bind.JdbcValueBindings#new/2"),
+    BINDING_GROUP(Need.GRAPH_FLUSH, "action.queue.spi.bind.JdbcValueBindings#getBindingGroup/0"),
 
     MULTI_ID_LOADER(Need.ALWAYS, "persister.entity.AbstractEntityPersister#multiIdLoader"),
     MULTI_ID_LOAD(Need.ALWAYS, "loader.ast.spi.MultiIdEntityLoader#load/3"),

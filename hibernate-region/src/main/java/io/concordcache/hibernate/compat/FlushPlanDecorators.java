@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.compat;
 
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
@@ -9,10 +10,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.hibernate.action.internal.EntityAction;
 import org.hibernate.cache.CacheException;
+import org.hibernate.engine.jdbc.mutation.spi.BindingGroup;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the writes of Hibernate 8's graph-based flush, which bypasses the services of {@link ServiceDecorators}. That
@@ -80,11 +83,10 @@ public final class FlushPlanDecorators {
         Member session = Members.require(context, "session/0");
         Proxies.decorate(contributor, owner, (method, arguments, invocation) -> {
             if (method.equals(hook)) {
-                Object instance =
-                        ((EntityAction) Objects.requireNonNull(Members.get(action, arguments[0]))).getInstance();
+                EntityAction write = (EntityAction) Objects.requireNonNull(Members.get(action, arguments[0]));
                 report(
                         Objects.requireNonNull(Members.get(session, arguments[0])),
-                        new Mutation(entity, type, tables, instance));
+                        new Mutation(entity, type, tables, write.getInstance(), new PlannedStatements(write.getId())));
             }
             return invocation.proceed();
         });
@@ -111,12 +113,35 @@ public final class FlushPlanDecorators {
                                         collection,
                                         type,
                                         List.of((String) Coupling.OPERATION_TABLE.get(operation)),
-                                        null));
+                                        null,
+                                        table -> bind(operation, arguments[2])));
                     }
                 });
             }
             return invocation.proceed();
         });
+    }
+
+    private record PlannedStatements(@Nullable Object id) implements Mutation.Statements {
+        @Override
+        public @Nullable BoundValues values(String table) {
+            return null;
+        }
+    }
+
+    /** Binds an operation's parameters ahead of time. Returns null if they depend on a statement that has not run. */
+    private static @Nullable BoundValues bind(Object operation, Object session) {
+        try {
+            Object bindings = ((Constructor<?>) Coupling.NEW_BINDINGS.member())
+                    .newInstance(
+                            Coupling.OPERATION_TABLE_DESCRIPTOR.get(operation),
+                            Coupling.OPERATION_STATEMENT.get(operation));
+            var unused = Coupling.BIND_VALUES.getOrNull(
+                    Coupling.OPERATION_BIND_PLAN.get(operation), bindings, operation, session);
+            return BoundValues.of((BindingGroup) Coupling.BINDING_GROUP.get(bindings));
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            return null;
+        }
     }
 
     private void report(Object session, Mutation mutation) {

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.compat;
 
+import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.hibernate.generator.Generator;
@@ -34,19 +35,20 @@ public final class ModelInternals {
 
     /** Returns the index of the attribute with {@code @TenantId}, or -1. */
     public static int tenantAttribute(EntityPersister entity) {
-        Object owner = Coupling.GENERATORS.isMemberOf(entity) ? entity : Coupling.ENTITY_METAMODEL.get(entity);
-        return Stream.of((Object[]) Coupling.GENERATORS.get(owner))
+        return Stream.of(generators(entity))
                 .map(TenantIdGeneration.class::isInstance)
                 .toList()
                 .indexOf(true);
     }
 
-    /** Hibernate 6.6's stateless session sets every generated id after the statement. */
-    public static boolean hasIdBeforeStatelessInsert(EntityPersister entity) {
-        Generator generator = entity.getGenerator();
-        return HibernateVersion.isAtLeast(7, 0)
-                ? !generator.generatedOnExecution()
-                : generator.getClass().getName().equals("org.hibernate.id.Assigned");
+    private static Object[] generators(EntityPersister entity) {
+        return (Object[]) Coupling.GENERATORS.get(
+                Coupling.GENERATORS.isMemberOf(entity) ? entity : Coupling.ENTITY_METAMODEL.get(entity));
+    }
+
+    public static boolean isGeneratedOnlyByInserts(EntityPersister entity, String attribute) {
+        int index = Arrays.asList(entity.getPropertyNames()).indexOf(attribute);
+        return index >= 0 && generators(entity)[index] instanceof Generator generator && !generator.generatesOnUpdate();
     }
 
     public static boolean isBasic(ModelPart part) {

@@ -11,14 +11,32 @@ import org.jspecify.annotations.Nullable;
  *
  * @param target the persister
  * @param tables as Hibernate names them
- * @param instance null if Hibernate has none
+ * @param instance the entity or element; null if Hibernate has none
  */
 public record Mutation(
         Object target,
         MutationType type,
         List<String> tables,
-        @Nullable Object instance) {
-    static Mutation of(MutationOperationGroup operations, @Nullable Object instance) {
+        @Nullable Object instance,
+        Statements statements) {
+    /** The statements of a mutation, before they run. */
+    public interface Statements {
+        /** Returns null if the parameters are not bound yet. */
+        @Nullable
+        BoundValues values(String table);
+
+        /** Returns the entity's identifier if Hibernate names it; otherwise null. */
+        default @Nullable Object id() {
+            return null;
+        }
+
+        /** Sends the batched statements of other kinds, as Hibernate is about to. Returns false if some will still precede this mutation. */
+        default boolean executeEarlier() {
+            return false;
+        }
+    }
+
+    static Mutation of(MutationOperationGroup operations, @Nullable Object instance, Statements statements) {
         List<String> tables = new ArrayList<>();
         for (int i = 0; i < operations.getNumberOfOperations(); i++) {
             Object operation = Coupling.MUTATION_OPERATION.getOrNull(operations, i);
@@ -27,7 +45,7 @@ public record Mutation(
             }
         }
         MutationType type = MutationType.valueOf(((Enum<?>) Coupling.MUTATION_TYPE.get(operations)).name());
-        return new Mutation(Coupling.MUTATION_TARGET.get(operations), type, tables, instance);
+        return new Mutation(Coupling.MUTATION_TARGET.get(operations), type, tables, instance, statements);
     }
 
     public String role() {

@@ -7,6 +7,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.hibernate.ScrollableResults;
 import org.hibernate.engine.jdbc.mutation.MutationExecutor;
+import org.hibernate.engine.jdbc.mutation.spi.BatchKeyAccess;
 import org.hibernate.engine.jdbc.mutation.spi.MutationExecutorService;
 import org.hibernate.engine.jdbc.spi.JdbcServices;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -89,10 +90,25 @@ public final class ServiceDecorators {
         }
     }
 
+    private record BoundStatements(
+            MutationExecutor executor, BatchKeyAccess batch, SharedSessionContractImplementor session)
+            implements Mutation.Statements {
+        @Override
+        public BoundValues values(String table) {
+            return BoundValues.of(executor.getJdbcValueBindings().getBindingGroup(table));
+        }
+
+        @Override
+        public boolean executeEarlier() {
+            session.getJdbcCoordinator().conditionallyExecuteBatch(batch.getBatchKey());
+            return true;
+        }
+    }
+
     private MutationExecutorService decorate(MutationExecutorService service) {
         return Proxies.of(MutationExecutorService.class, service, (factoryMethod, context, creation) -> {
             Object created = creation.proceed();
-            if (!(created instanceof MutationExecutor)) {
+            if (!(created instanceof MutationExecutor executor)) {
                 return created;
             }
             MutationOperationGroup operations = (MutationOperationGroup) context[1];
@@ -106,7 +122,14 @@ public final class ServiceDecorators {
                     created,
                     (method, arguments, invocation) -> Coupling.EXECUTE_MUTATION.hasName(method)
                             ? Proxies.proceed(
-                                    invocation, listener.beforeMutation(session, Mutation.of(operations, arguments[0])))
+                                    invocation,
+                                    listener.beforeMutation(
+                                            session,
+                                            Mutation.of(
+                                                    operations,
+                                                    arguments[0],
+                                                    new BoundStatements(
+                                                            executor, (BatchKeyAccess) context[0], session))))
                             : invocation.proceed());
         });
     }

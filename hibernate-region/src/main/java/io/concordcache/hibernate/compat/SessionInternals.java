@@ -6,6 +6,8 @@ import java.sql.Statement;
 import java.util.Map;
 import java.util.Objects;
 import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.dialect.Dialect;
+import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.EntityHolder;
 import org.hibernate.engine.spi.EntityKey;
@@ -89,5 +91,12 @@ public final class SessionInternals {
         Map<EntityKey, EntityHolder> holders = entities.getEntityHoldersByKey();
         return !entities.getLoadContexts().isLoadingFinished()
                 || (holders != null && holders.values().stream().anyMatch(each -> each.getEntityInitializer() != null));
+    }
+
+    /** Returns whether a failed statement makes the database refuse the rest of the transaction. */
+    public static boolean abortsOnError(SharedSessionContractImplementor session) {
+        Dialect dialect = session.getJdbcServices().getDialect();
+        return dialect instanceof PostgreSQLDialect
+                || dialect.getClass().getSimpleName().matches("(?:Postgres|PostgreSQL|Cockroach).*");
     }
 }

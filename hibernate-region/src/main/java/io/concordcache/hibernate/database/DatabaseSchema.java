@@ -11,5 +11,18 @@ import java.util.Set;
  *
  * @param columns by normalized {@code table.column}
  * @param unknownTables the normalized names of those that did not exist, or have been generated since
+ * @param defaulted the columns that have a default, as {@code table.column}
+ * @param computed the generated columns, by table
+ * @param unreadableTables those of which the application may not select all rows
  */
-public record DatabaseSchema(List<Cascade> cascades, Map<String, ColumnType> columns, Set<String> unknownTables) {}
+public record DatabaseSchema(
+        List<Cascade> cascades,
+        Map<String, ColumnType> columns,
+        Set<String> unknownTables,
+        Set<String> defaulted,
+        Map<String, Set<String>> computed,
+        Set<String> unreadableTables) {
+    public DatabaseSchema(List<Cascade> cascades, Map<String, ColumnType> columns, Set<String> unknownTables) {
+        this(cascades, columns, unknownTables, Set.of(), Map.of(), Set.of());
+    }
+}

@@ -1,7 +1,11 @@
 package io.concordcache.hibernate.mapping;
 
 import io.concordcache.hibernate.compat.ModelInternals;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -12,16 +16,22 @@ import org.hibernate.mapping.BasicValue;
 import org.hibernate.mapping.Collection;
 import org.hibernate.mapping.Column;
 import org.hibernate.mapping.Component;
+import org.hibernate.mapping.DenormalizedTable;
+import org.hibernate.mapping.DependantValue;
 import org.hibernate.mapping.IndexedCollection;
 import org.hibernate.mapping.Join;
+import org.hibernate.mapping.JoinedSubclass;
 import org.hibernate.mapping.OneToMany;
 import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Property;
 import org.hibernate.mapping.RootClass;
+import org.hibernate.mapping.Selectable;
 import org.hibernate.mapping.SoftDeletable;
+import org.hibernate.mapping.SortableValue;
 import org.hibernate.mapping.Table;
 import org.hibernate.mapping.ToOne;
 import org.hibernate.mapping.Value;
+import org.hibernate.type.BasicType;
 import org.hibernate.type.SpecialOneToOneType;
 import org.jspecify.annotations.Nullable;
 
@@ -97,6 +107,75 @@ final class Bindings {
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
+    /** Returns a key's columns in the order of its parts, or nothing if its values are not stored as they are bound. */
+    static List<String> keyColumns(Value key) {
+        List<Selectable> parts = key.getSelectables();
+        boolean isOrdered = parts.size() == 1 || !(key instanceof SortableValue sortable) || sortable.isSorted();
+        return isOrdered && parts.stream().allMatch(Bindings::isPlain)
+                ? parts.stream().map(each -> name((Column) each)).toList()
+                : List.of();
+    }
+
+    static String name(Column column) {
+        return SqlNames.normalize(column.getName());
+    }
+
+    static boolean isPlain(Selectable selectable) {
+        return selectable instanceof Column column && column.getCustomRead() == null && column.getCustomWrite() == null;
+    }
+
+    /** Returns the value that holds the identifier in each table of an entity's hierarchy. */
+    static Map<Table, Value> keys(PersistentClass entity) {
+        Map<Table, Value> keys = new LinkedHashMap<>();
+        for (PersistentClass each : entity.getRootClass().getSubclassClosure()) {
+            keys.putIfAbsent(each.getTable(), each instanceof JoinedSubclass ? each.getKey() : each.getIdentifier());
+            each.getJoins().forEach(join -> keys.putIfAbsent(join.getTable(), join.getKey()));
+        }
+        return keys;
+    }
+
+    static List<String> keyColumns(PersistentClass entity, Table table) {
+        Value key = keys(entity).get(table);
+        return key == null ? List.of() : keyColumns(key);
+    }
+
+    /** Returns the table in which a concrete entity stores a value. */
+    static Table tableOf(PersistentClass entity, Value value) {
+        return entity.getTable() instanceof DenormalizedTable ? entity.getTable() : value.getTable();
+    }
+
+    /** Returns the value that a foreign key refers to, or null for any other value. */
+    static @Nullable Value referenced(Metadata metadata, Value key) {
+        PersistentClass target = target(metadata, key);
+        if (target != null && key instanceof ToOne reference) {
+            return reference.isReferenceToPrimaryKey() || reference.getReferencedPropertyName() == null
+                    ? target.getIdentifier()
+                    : target.getRecursiveProperty(reference.getReferencedPropertyName())
+                            .getValue();
+        }
+        return key instanceof DependantValue dependant ? dependant.getWrappedValue() : null;
+    }
+
+    /** Returns the types of a value's columns. Those of other than basic values, embeddables and foreign keys are missing. */
+    static List<BasicType<?>> columnTypes(Metadata metadata, Value value) {
+        List<BasicType<?>> types = new ArrayList<>();
+        leaves(value).filter(leaf -> !leaf.getSelectables().isEmpty()).forEach(leaf -> {
+            Value referenced = referenced(metadata, leaf);
+            if (referenced != null) {
+                types.addAll(columnTypes(metadata, referenced));
+            } else if (leaf.getType() instanceof BasicType<?> basic) {
+                types.add(basic);
+            }
+        });
+        return types;
+    }
+
+    static Stream<Value> naturalId(PersistentClass root) {
+        return root.getProperties().stream()
+                .filter(Property::isNaturalIdentifier)
+                .map(Property::getValue);
+    }
+
     /** Returns the formulas and read expressions. */
     static String expressions(Stream<Value> values) {
         return join(values.flatMap(value -> value.getSelectables().stream())
@@ -113,6 +192,10 @@ final class Bindings {
 
     static String restrictions(Collection collection) {
         return join(Stream.of(collection.getWhere(), collection.getManyToManyWhere(), softDeleteColumn(collection)));
+    }
+
+    static String linkRestrictions(Collection collection) {
+        return join(Stream.of(collection.getWhere(), softDeleteColumn(collection)));
     }
 
     static String ordering(Collection collection) {

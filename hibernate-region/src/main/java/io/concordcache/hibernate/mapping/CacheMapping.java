@@ -3,24 +3,26 @@ package io.concordcache.hibernate.mapping;
 import io.concordcache.hibernate.compat.ModelInternals;
 import io.concordcache.hibernate.compat.MutationType;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.model.relational.QualifiedTableName;
 import org.hibernate.boot.model.relational.SqlStringGenerationContext;
 import org.hibernate.cache.spi.access.CachedDomainDataAccess;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.mapping.Collection;
+import org.hibernate.mapping.OneToMany;
 import org.hibernate.mapping.PersistentClass;
-import org.hibernate.mapping.Property;
+import org.hibernate.mapping.RootClass;
 import org.hibernate.mapping.Table;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,10 @@ public final class CacheMapping {
     private final Set<String> fullyUpdated = new HashSet<>();
     private final Set<Role> perTenant = new HashSet<>();
     private final Map<String, String> customLoaders = new HashMap<>();
+    private final Set<String> joinColumnLists = new HashSet<>();
+    private final Set<String> withDependents = new HashSet<>();
+    private final Map<Role, KeyShape> keyShapes = new HashMap<>();
+    private final Map<String, MappedTable> mappedTables;
     private final String querySignature;
     private final MappingLimitations limitations;
     private final DependencyGraph graph;
@@ -45,18 +51,9 @@ public final class CacheMapping {
     /**
      * How a concrete entity class is written.
      *
-     * @param ofAttributes the columns of each attribute, in the order of the entity's state
-     * @param inserted the columns that an insert writes
-     * @param generated the columns that any update may change
      * @param afterInsert takes an array of the identifier and the state
      */
-    public record EntityColumns(
-            List<Set<String>> ofAttributes,
-            Set<String> inserted,
-            Set<String> generated,
-            boolean isDynamicUpdate,
-            WrittenStateCheck afterInsert,
-            WrittenStateCheck afterUpdate) {}
+    public record EntityColumns(EntityLayout layout, WrittenStateCheck afterInsert, WrittenStateCheck afterUpdate) {}
 
     /** Must be called after the session factory has built its persisters. */
     public CacheMapping(Metadata metadata, SessionFactoryImplementor factory) {
@@ -84,6 +81,9 @@ public final class CacheMapping {
             if (each.isOneToMany()) {
                 collectionColumns.put(each.getRole(), Bindings.columns(Bindings.values(each)));
             }
+            if (isJoinColumnList(each)) {
+                joinColumnLists.add(each.getRole());
+            }
         }
         metadata.getEntityBindings().forEach(each -> entities.put(each.getEntityName(), columns(metadata, each)));
         metadata.getEntityBindings().stream()
@@ -97,6 +97,12 @@ public final class CacheMapping {
         signatures.keySet().removeIf(role -> access(factory, role) == null);
         limitations = new MappingLimitations(metadata, factory.getSessionFactoryOptions(), signatures.keySet());
         graph = DependencyGraph.of(metadata, factory, signatures.keySet());
+        mappedTables = MappedTable.allOf(metadata, names, factory);
+        signatures
+                .keySet()
+                .forEach(role -> Optional.ofNullable(keyShape(metadata, role, factory))
+                        .ifPresent(shape -> keyShapes.put(role, shape)));
+        Bindings.roots(metadata).filter(this::hasDependents).forEach(root -> withDependents.add(root.getEntityName()));
         tables = metadata.collectTableMappings().stream()
                 .filter(Table::isPhysicalTable)
                 .filter(table -> factory.getSessionFactoryOptions().isQueryCacheEnabled()
@@ -106,6 +112,57 @@ public final class CacheMapping {
                         names.schemaWithDefault(table.getSchemaIdentifier()),
                         table.getNameIdentifier()))
                 .toList();
+    }
+
+    private static @Nullable KeyShape keyShape(Metadata metadata, Role role, SessionFactoryImplementor factory) {
+        return switch (role.kind()) {
+            case ENTITY ->
+                KeyShape.of(metadata, metadata.getEntityBinding(role.name()).getIdentifier(), factory);
+            case COLLECTION ->
+                KeyShape.of(metadata, metadata.getCollectionBinding(role.name()).getKey(), factory);
+            case NATURAL_ID ->
+                KeyShape.ofNaturalId(
+                        metadata, metadata.getEntityBinding(role.name()).getRootClass());
+        };
+    }
+
+    /** Returns null if the keys of a cached role cannot be built from columns. */
+    public @Nullable KeyShape keyShape(Role role) {
+        return keyShapes.get(role);
+    }
+
+    private static boolean isJoinColumnList(Collection collection) {
+        return collection.getElement() instanceof OneToMany elements
+                && collection.getMappedByProperty() == null
+                && !collection.isMap()
+                && collection.getLoaderName() == null
+                && KeyColumn.of(collection.getKey()) != null
+                && KeyColumn.of(elements.getAssociatedClass().getIdentifier()) != null;
+    }
+
+    /** Returns whether a one-to-many collection without {@code mappedBy} caches just the JDBC values of its elements' identifiers, under that of its key. */
+    public boolean isJoinColumnList(String collectionRole) {
+        return joinColumnLists.contains(collectionRole);
+    }
+
+    private boolean hasDependents(RootClass root) {
+        return Bindings.tables(root)
+                .flatMap(table -> graph.dependenciesOn(Bindings.name(table)).stream())
+                .anyMatch(each -> !each.isPerEntry() || !each.role().name().equals(root.getEntityName()));
+    }
+
+    /** Returns whether an entity's row is read by other entries than its own. */
+    public boolean hasDependents(String rootEntityName) {
+        return withDependents.contains(rootEntityName);
+    }
+
+    public Set<Role> cachedRoles() {
+        return Collections.unmodifiableSet(signatures.keySet());
+    }
+
+    /** Returns a table without columns if none is mapped under this normalized name. */
+    public MappedTable table(String name) {
+        return Objects.requireNonNullElseGet(mappedTables.get(name), () -> new MappedTable(name));
     }
 
     private void add(Role role, String signature, boolean isPerTenant) {
@@ -129,17 +186,8 @@ public final class CacheMapping {
     }
 
     private static EntityColumns columns(Metadata metadata, PersistentClass entity) {
-        List<Property> properties = entity.getPropertyClosure();
         return new EntityColumns(
-                properties.stream()
-                        .map(each -> Bindings.columns(Stream.of(each.getValue())))
-                        .toList(),
-                Bindings.columns(Bindings.values(entity)),
-                Bindings.columns(properties.stream()
-                        .filter(each -> each.getValueGeneratorCreator() != null || each == entity.getVersion())
-                        .filter(each -> ModelInternals.isUpdatable(each) || !each.isInsertable())
-                        .map(Property::getValue)),
-                entity.useDynamicUpdate(),
+                EntityLayout.of(metadata, entity),
                 WrittenStateCheck.of(metadata, entity, MutationType.INSERT),
                 WrittenStateCheck.of(metadata, entity, MutationType.UPDATE));
     }

@@ -9,14 +9,20 @@ import org.jspecify.annotations.Nullable;
  * States that the cached values of a role are read from a table.
  *
  * @param columns the columns that are read, or null for any
- * @param ownerAttribute for an inverse one-to-many collection, the element's attribute that refers to the owner's identifier; otherwise null
+ * @param keys null if a changed row does not lead to the entries
+ * @param hasReliableOwner whether the elements of an inverse one-to-many collection have a version that covers their owner, or cannot change it
  */
 public record Dependency(
         Role role,
         Use use,
         String table,
         @Nullable Set<String> columns,
-        @Nullable String ownerAttribute) {
+        @Nullable KeySource keys,
+        boolean hasReliableOwner) {
+    Dependency(Role role, Use use, String table, @Nullable Set<String> columns, @Nullable KeySource keys) {
+        this(role, use, table, columns, keys, false);
+    }
+
     /** What the table is to the role. */
     public enum Use {
         /** Has the row of an entity. */
@@ -42,5 +48,14 @@ public record Dependency(
     /** Returns whether a write of one entry of the role leaves its other entries unchanged. */
     public boolean isPerEntry() {
         return use == Use.PRIMARY_ROW || use == Use.OWNED_ROWS;
+    }
+
+    public boolean readsAll(Set<String> some) {
+        return columns == null || columns.containsAll(some);
+    }
+
+    /** Returns whether each write that affects the role locks a marker, or else, in release 0.4.0, the region. */
+    public boolean hasMarkers() {
+        return !isPerEntry() && !hasReliableOwner;
     }
 }

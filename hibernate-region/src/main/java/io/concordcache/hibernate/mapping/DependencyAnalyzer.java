@@ -1,28 +1,35 @@
 package io.concordcache.hibernate.mapping;
 
+import io.concordcache.hibernate.compat.ModelInternals;
 import io.concordcache.hibernate.mapping.Dependency.Use;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.boot.Metadata;
 import org.hibernate.mapping.Collection;
+import org.hibernate.mapping.DenormalizedTable;
 import org.hibernate.mapping.IndexedCollection;
 import org.hibernate.mapping.ManyToOne;
+import org.hibernate.mapping.OneToOne;
 import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Property;
 import org.hibernate.mapping.RootClass;
 import org.hibernate.mapping.Table;
+import org.hibernate.mapping.ToOne;
 import org.hibernate.mapping.Value;
 import org.jspecify.annotations.Nullable;
 
-/** Derives the {@link Dependency dependencies} of all roles from a mapping. SQL fragments are split into words, not parsed. */
+/** Derives the {@link Dependency dependencies} of all roles from a mapping. SQL fragments are split into words; only a {@link Correlation} is parsed. */
 final class DependencyAnalyzer {
     private static final Pattern ALL_COLUMNS = Pattern.compile("(?i)(?:select|,|\\.)\\s*\\*");
 
@@ -79,23 +86,46 @@ final class DependencyAnalyzer {
         List<Table> primary = entity.getSubclassTableClosure();
         Bindings.tables(entity).forEach(table -> {
             boolean isPrimary = primary.contains(table);
-            add(role, isPrimary ? Use.PRIMARY_ROW : Use.OWNED_ROWS, table, isPrimary ? columns : null);
+            add(
+                    role,
+                    isPrimary ? Use.PRIMARY_ROW : Use.OWNED_ROWS,
+                    table,
+                    isPrimary ? columns : null,
+                    KeySource.of(Bindings.keyColumns(entity, table)));
         });
+        Bindings.values(entity)
+                .flatMap(Bindings::leaves)
+                .forEach(value -> addFragment(role, Bindings.expressions(Stream.of(value)), entity, value.getTable()));
+        addFragment(role, Bindings.restrictions(entity), entity, entity.getTable());
+        addLoader(role, entity.getLoaderName());
         addSubqueries(
                 role,
-                sql,
+                Bindings.subselects(entity),
                 entity.getSubclassClosure().stream()
                         .flatMap(each -> each.getSynchronizedTables().stream())
                         .collect(Collectors.toSet()));
-        Bindings.values(entity).flatMap(Bindings::leaves).forEach(value -> addTarget(role, value, Set.of()));
+        Bindings.values(entity)
+                .flatMap(Bindings::leaves)
+                .forEach(
+                        value -> addTarget(role, value, Set.of(), () -> Bindings.keyColumns(entity, value.getTable())));
 
         if (entity.hasNaturalId()) {
             Role naturalId = new Role(Role.Kind.NATURAL_ID, entity.getEntityName());
-            Set<String> parts = Bindings.columns(entity.getProperties().stream()
-                    .filter(Property::isNaturalIdentifier)
-                    .map(Property::getValue));
+            Set<String> parts = Bindings.columns(Bindings.naturalId(entity));
             parts.addAll(SqlNames.words(Bindings.restrictions(entity))); // a hidden row frees its natural id
-            Bindings.tables(entity).forEach(table -> add(naturalId, Use.PRIMARY_ROW, table, parts));
+            List<String> key = Bindings.naturalId(entity)
+                    .flatMap(value -> Bindings.keyColumns(value).stream())
+                    .toList();
+            Bindings.tables(entity)
+                    .forEach(table -> add(
+                            naturalId,
+                            Use.PRIMARY_ROW,
+                            table,
+                            parts,
+                            Bindings.naturalId(entity)
+                                            .allMatch(value -> value.getTable().equals(entity.getTable()))
+                                    ? keyInRowOf(entity, table, entity.getTable(), key)
+                                    : null));
             addSubqueries(naturalId, Bindings.subselects(entity), entity.getSynchronizedTables());
         }
     }
@@ -107,10 +137,12 @@ final class DependencyAnalyzer {
                 Bindings.expressions(Bindings.values(collection)),
                 Bindings.restrictions(collection),
                 Bindings.ordering(collection),
-                Objects.toString(collection.getCollectionTable().getSubselect(), ""),
-                Bindings.loader(metadata, collection.getLoaderName()));
+                Objects.toString(collection.getCollectionTable().getSubselect(), ""));
+        addLoader(role, collection.getLoaderName());
+        List<String> key = Bindings.keyColumns(collection.getKey());
         addSubqueries(role, sql, collection.getSynchronizedTables());
-        Set<String> criteria = new HashSet<>(SqlNames.words(sql));
+        Set<String> criteria =
+                new HashSet<>(SqlNames.words(sql + " " + Bindings.loader(metadata, collection.getLoaderName())));
         PersistentClass element = Bindings.target(metadata, collection.getElement());
         if (element != null) {
             Set<String> ordering = SqlNames.words(Bindings.ordering(collection)); // names attributes or columns
@@ -122,24 +154,52 @@ final class DependencyAnalyzer {
             }
         }
         if (element == null || !collection.isOneToMany()) {
-            add(role, Use.OWNED_ROWS, collection.getCollectionTable(), null);
-            Bindings.values(collection).flatMap(Bindings::leaves).forEach(value -> addTarget(role, value, criteria));
+            add(role, Use.OWNED_ROWS, collection.getCollectionTable(), null, KeySource.of(key));
+            Bindings.values(collection)
+                    .flatMap(Bindings::leaves)
+                    .forEach(value -> addTarget(
+                            role,
+                            value,
+                            criteria,
+                            () -> value.getTable().equals(collection.getCollectionTable()) ? key : List.of()));
             return;
         }
         criteria.addAll(Bindings.columns(Bindings.values(collection)));
         criteria.addAll(SqlNames.words(Bindings.restrictions(element)));
-        String owner = collection.getReferencedPropertyName() == null ? collection.getMappedByProperty() : null;
+        criteria.addAll(Bindings.columns(Stream.ofNullable(element.getDiscriminator())));
         Bindings.tables(element)
-                .forEach(table ->
-                        dependencies.add(new Dependency(role, Use.ELEMENTS, Bindings.name(table), criteria, owner)));
+                .forEach(table -> dependencies.add(new Dependency(
+                        role,
+                        Use.ELEMENTS,
+                        Bindings.name(table),
+                        criteria,
+                        keyInRowOf(element, table, collection.getKey().getTable(), key),
+                        hasReliableOwner(collection, element))));
         addSubqueries(
                 role,
                 Bindings.restrictions(element) + " " + Bindings.subselects(element),
                 element.getSynchronizedTables());
     }
 
+    /** Returns how a row in one of an entity's tables leads to a key in the same or another one. */
+    private static @Nullable KeySource keyInRowOf(
+            PersistentClass entity, Table changed, Table withKey, List<String> key) {
+        return changed.equals(withKey) || changed instanceof DenormalizedTable || changed.hasDenormalizedTables()
+                ? KeySource.of(key)
+                : KeySource.through(
+                        Bindings.keyColumns(entity, changed), withKey, Bindings.keyColumns(entity, withKey), key);
+    }
+
+    private static boolean hasReliableOwner(Collection collection, PersistentClass element) {
+        return collection.getReferencedPropertyName() == null
+                && element.getSubclassPropertyClosure().stream()
+                        .filter(each -> each.getName().equals(collection.getMappedByProperty()) && each.isInsertable())
+                        .anyMatch(each -> !ModelInternals.isUpdatable(each)
+                                || (element.isVersioned() && each.isOptimisticLocked()));
+    }
+
     /** A reference depends on its target's table only if that can hide, order or lose the target. */
-    private void addTarget(Role role, Value reference, Set<String> criteria) {
+    private void addTarget(Role role, Value reference, Set<String> criteria, Supplier<List<String>> ownKey) {
         PersistentClass target = Bindings.target(metadata, reference);
         if (target == null) {
             return;
@@ -157,15 +217,77 @@ final class DependencyAnalyzer {
         }
         boolean mayDangle = reference instanceof ManyToOne key && key.getNotFoundAction() != null;
         if (mayDangle || !columns.isEmpty()) {
-            Bindings.tables(target).forEach(table -> add(role, mayDangle ? Use.SUBQUERY : Use.TARGETS, table, columns));
+            Bindings.tables(target)
+                    .forEach(table -> add(
+                            role,
+                            mayDangle ? Use.SUBQUERY : Use.TARGETS,
+                            table,
+                            columns,
+                            referrers(reference, ownKey.get(), target, table)));
             addSubqueries(role, Bindings.restrictions(target), Set.of());
         }
+    }
+
+    private @Nullable KeySource referrers(Value reference, List<String> ownKey, PersistentClass target, Table table) {
+        Value referenced = Bindings.referenced(metadata, reference);
+        if (referenced == null
+                || Bindings.isOneToOneWithState(reference)
+                || (referenced instanceof ToOne back && !back.isReferenceToPrimaryKey())) {
+            return null;
+        }
+        boolean isById = referenced == target.getIdentifier() || referenced instanceof OneToOne;
+        if (reference instanceof OneToOne && !isById) {
+            return keyInRowOf(target, table, referenced.getTable(), Bindings.keyColumns(referenced));
+        }
+        if (!isById && !table.equals(referenced.getTable()) && !(table instanceof DenormalizedTable)) {
+            return null;
+        }
+        return KeySource.through(
+                isById ? Bindings.keyColumns(target, table) : Bindings.keyColumns(referenced),
+                reference.getTable(),
+                reference instanceof OneToOne ? ownKey : Bindings.keyColumns(reference),
+                ownKey);
+    }
+
+    /** Adds a formula or restriction on one of an entity's tables. */
+    private void addFragment(Role role, String sql, RootClass entity, Table own) {
+        addCorrelated(role, sql, each -> {
+            String outer = each.outerColumn();
+            return outer != null
+                            && own.getColumns().stream().map(Bindings::name).anyMatch(outer::equals)
+                    ? KeySource.through(List.of(each.column()), own, List.of(outer), Bindings.keyColumns(entity, own))
+                    : null;
+        });
+    }
+
+    private void addLoader(Role role, @Nullable String name) {
+        addCorrelated(
+                role,
+                Bindings.loader(metadata, name),
+                each -> each.outerColumn() == null ? KeySource.of(List.of(each.column())) : null);
+    }
+
+    private void addCorrelated(Role role, String sql, Function<Correlation, @Nullable KeySource> keysOf) {
+        if (sql.isEmpty()) {
+            return;
+        }
+        Correlation.in(sql).stream()
+                .filter(each -> tables.contains(each.table()))
+                .flatMap(each -> Stream.ofNullable(keysOf.apply(each))
+                        .map(keys -> new Dependency(role, Use.SUBQUERY, each.table(), columnsOf(sql), keys)))
+                .min(Comparator.comparing(
+                        each -> Objects.requireNonNull(each.keys()).referrers() != null))
+                .ifPresentOrElse(dependencies::add, () -> addSubqueries(role, sql, Set.of()));
+    }
+
+    private static @Nullable Set<String> columnsOf(String query) {
+        return ALL_COLUMNS.matcher(query).find() ? null : SqlNames.words(query);
     }
 
     private void addSubqueries(Role role, String sql, Set<String> declared) {
         Set<String> words = SqlNames.words(sql);
         if (words.contains("select")) {
-            Set<String> columns = ALL_COLUMNS.matcher(sql).find() ? null : words;
+            Set<String> columns = columnsOf(sql);
             words.stream()
                     .filter(tables::contains)
                     .forEach(table -> dependencies.add(new Dependency(role, Use.SUBQUERY, table, columns, null)));
@@ -174,7 +296,7 @@ final class DependencyAnalyzer {
                 table -> dependencies.add(new Dependency(role, Use.SUBQUERY, SqlNames.normalize(table), null, null)));
     }
 
-    private void add(Role role, Use use, Table table, @Nullable Set<String> columns) {
-        dependencies.add(new Dependency(role, use, Bindings.name(table), columns, null));
+    private void add(Role role, Use use, Table table, @Nullable Set<String> columns, @Nullable KeySource keys) {
+        dependencies.add(new Dependency(role, use, Bindings.name(table), columns, keys));
     }
 }

@@ -2,20 +2,20 @@ package io.concordcache.hibernate.mapping;
 
 import io.concordcache.hibernate.compat.ModelInternals;
 import io.concordcache.hibernate.compat.MutationType;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.annotations.OnDeleteAction;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.model.relational.SqlStringGenerationContext;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.mapping.ForeignKey;
+import org.hibernate.mapping.PrimaryKey;
 import org.hibernate.mapping.Table;
 
 /** Finds the cached roles and query spaces that a change of a table affects. Immutable. */
@@ -70,10 +70,10 @@ public final class DependencyGraph {
             }
         }
         return new DependencyGraph(
-                all.stream().filter(each -> cached.contains(each.role())).toList(), spaces, cascades(metadata));
+                all.stream().filter(each -> cached.contains(each.role())).toList(), spaces, mappedCascades(metadata));
     }
 
-    private static List<Cascade> cascades(Metadata metadata) {
+    private static List<Cascade> mappedCascades(Metadata metadata) {
         return metadata.collectTableMappings().stream()
                 .flatMap(ModelInternals::foreignKeys)
                 .filter(key -> key.getReferencedTable() != null
@@ -87,8 +87,19 @@ public final class DependencyGraph {
                                 key.getOnDeleteAction() == OnDeleteAction.CASCADE
                                         ? MutationType.DELETE
                                         : MutationType.UPDATE,
-                                null)))
+                                null),
+                        link(key)))
                 .toList();
+    }
+
+    private static Map<String, String> link(ForeignKey key) {
+        PrimaryKey referenced = key.getReferencedTable().getPrimaryKey();
+        return key.isReferenceToPrimaryKey()
+                        && referenced != null
+                        && referenced.getColumnSpan() == 1
+                        && key.getOnDeleteAction() != OnDeleteAction.SET_DEFAULT
+                ? Map.of(Bindings.name(key.getColumn(0)), Bindings.name(referenced.getColumn(0)))
+                : Map.of();
     }
 
     public Set<String> tables() {
@@ -103,22 +114,12 @@ public final class DependencyGraph {
         return querySpaces.getOrDefault(table, Set.of());
     }
 
-    /** Returns the transitive cascades that start at a table: by the mapping's rules and those that the database reported. */
-    public List<Cascade> cascadesFrom(String table, List<Cascade> reported) {
-        List<Cascade> rules =
-                Stream.concat(mappedCascades.stream(), reported.stream()).toList();
-        Set<Cascade> found = new LinkedHashSet<>();
-        Deque<Cascade> pending = rules.stream()
-                .filter(rule -> rule.cause().table().equals(table))
-                .collect(Collectors.toCollection(ArrayDeque::new));
-        while (!pending.isEmpty()) {
-            Cascade next = pending.pop();
-            if (found.add(next)) {
-                rules.stream()
-                        .filter(rule -> rule.isCausedBy(next.effect()))
-                        .forEach(rule -> pending.add(new Cascade(next.cause(), rule.effect())));
-            }
-        }
-        return List.copyOf(found);
+    /** Returns the rules that the database reported, and the mapping's between other tables. */
+    public CascadeGraph cascades(List<Cascade> reported) {
+        Function<Cascade, List<Object>> ends = rule ->
+                List.of(rule.cause(), rule.effect().table(), rule.effect().type());
+        Set<List<Object>> known = reported.stream().map(ends).collect(Collectors.toSet());
+        return new CascadeGraph(Stream.concat(
+                reported.stream(), mappedCascades.stream().filter(rule -> !known.contains(ends.apply(rule)))));
     }
 }

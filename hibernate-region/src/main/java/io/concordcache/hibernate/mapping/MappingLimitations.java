@@ -72,19 +72,9 @@ public final class MappingLimitations {
             Role role = new Role(Role.Kind.ENTITY, root.getEntityName());
             boolean isCached = cached.contains(role);
             checkState(metadata, role, Bindings.values(root));
-            checkState(
-                    metadata,
-                    new Role(Role.Kind.NATURAL_ID, root.getEntityName()),
-                    root.getProperties().stream()
-                            .filter(Property::isNaturalIdentifier)
-                            .map(Property::getValue));
+            checkState(metadata, new Role(Role.Kind.NATURAL_ID, root.getEntityName()), Bindings.naturalId(root));
             checkKey(metadata, role, Stream.of(root.getIdentifier()));
-            checkKey(
-                    metadata,
-                    new Role(Role.Kind.NATURAL_ID, root.getEntityName()),
-                    root.getProperties().stream()
-                            .filter(Property::isNaturalIdentifier)
-                            .map(Property::getValue));
+            checkKey(metadata, new Role(Role.Kind.NATURAL_ID, root.getEntityName()), Bindings.naturalId(root));
             for (Property property : root.getSubclassPropertyClosure()) {
                 String name = root.getEntityName() + "." + property.getName();
                 if (options.isQueryCacheEnabled()) {
@@ -160,10 +150,6 @@ public final class MappingLimitations {
                         .anyMatch(part -> AMBIGUOUS.stream().anyMatch(type -> hasType(part, type))
                                 || (hasType(part, String.class) && ignoresCase(part)))) {
             ambiguousKeys.add(role);
-            warnings.add(
-                    "The " + (role.kind() == Role.Kind.NATURAL_ID ? "natural id" : "identifier") + " of " + role.name()
-                            + " may have values that differ in Java but not in the database, by case, scale or time zone,"
-                            + " so each change clears its region. To avoid that, use an integer, UUID or Instant, or declare a case-sensitive collation with @Collate");
         }
     }
 

@@ -12,4 +12,9 @@ public record Role(Kind kind, String name) {
         NATURAL_ID,
         COLLECTION
     }
+
+    /** Returns the name in messages and meters, which is that of the role's default region. */
+    public String label() {
+        return kind == Kind.NATURAL_ID ? name + "##NaturalId" : name;
+    }
 }

@@ -123,6 +123,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
                 ? null
                 : new SentLoadTracker(store.memory().nearCaches(), maxDecoded);
         counters.register(store, cacheName);
+        store().clearer().readLevel(existing.id());
         return new OpenCache(
                 existing.id(),
                 new RegionReader(context, this, entries, maxDecoded),
@@ -301,6 +302,11 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
     @Override
     public final void clear() {
         store().execute(this, Command.Clear::new);
+        afterClear();
+    }
+
+    @Override
+    public final void afterClear() {
         OpenCache from = opened();
         from.writer.forgetAllSent();
         if (!from.isMember) {

@@ -11,6 +11,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
+import java.util.List;
 import java.util.TimeZone;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -82,16 +83,15 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
     }
 
     /**
-     * Caches a result without waiting, unless the transaction has changes, which the result might expose before the
-     * commit.
-     */
+     * Caches a result without waiting. If the transaction has changed other tables, that happens after its commit. */
     @Override
     public void putIntoCache(Object key, Object value, SharedSessionContractImplementor session) {
         SessionReads.Query query = TransactionSync.of(session).reads().query();
         if (query != null && query.setOnEnd(null)) {
             counters().miss();
         }
-        if (!isUsableBy(session) || TransactionSync.of(session).locks().hasPending()) {
+        boolean hasChanges = TransactionSync.of(session).locks().hasPending();
+        if (!isUsableBy(session) || (hasChanges && !readsUnchangedTables(session, query))) {
             return;
         }
         Bytes bytes = context().values().write(getName(), tag.get(), value);
@@ -100,9 +100,20 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             BooleanSupplier send = () -> writer().offer(
                             name,
                             new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, Expiry.BY_RULE)));
-            var unused = context().settings().sqlChanges().isEnabled()
+            var unused = hasChanges || context().settings().sqlChanges().isEnabled()
                     ? TransactionSync.of(session).reads().sendAfterCommit(bytes, send)
                     : send.getAsBoolean();
         }
+    }
+
+    private static boolean readsUnchangedTables(
+            SharedSessionContractImplementor session, SessionReads.@Nullable Query query) {
+        List<Bytes> spaces = TimestampsRegionImpl.spacesOf(query);
+        return session.isTransactionInProgress()
+                && !spaces.isEmpty()
+                && session.getFactory().getCache().getTimestampsCache().getRegion()
+                        instanceof TimestampsRegionImpl timestamps
+                && spaces.stream()
+                        .noneMatch(space -> TransactionSync.of(session).locks().isSpacePending(timestamps, space));
     }
 }

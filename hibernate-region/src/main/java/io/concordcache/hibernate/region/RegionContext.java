@@ -5,6 +5,8 @@ import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -28,6 +30,9 @@ public interface RegionContext {
     SessionFactoryImplementor sessionFactory();
 
     CacheMapping mapping();
+
+    /** Returns the keys of a cached role. */
+    RoleHandle handleOf(Role role);
 
     DatabaseProbe database();
 

@@ -87,6 +87,12 @@ public final class RegionReader {
         return store.read(region, () -> reader.get(key, ReadLevel.LINEARIZABLE));
     }
 
+    /** Returns whether the key has an entry that was stored before a timestamp. An earlier read has then returned no newer one. */
+    public boolean isOlderThan(Bytes key, long timestamp) {
+        Entry entry = entry(key);
+        return entry != null && entry.version() < timestamp;
+    }
+
     /** As {@link #entry} for the first key. The others are read into the near cache, if there is one. */
     @Nullable
     Entry firstOf(List<Bytes> keys) {

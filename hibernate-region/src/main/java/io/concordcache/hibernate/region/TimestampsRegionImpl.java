@@ -77,7 +77,7 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         }
     }
 
-    private static List<Bytes> spacesOf(SessionReads.@Nullable Query query) {
+    static List<Bytes> spacesOf(SessionReads.@Nullable Query query) {
         Set<String> tables = query == null ? null : query.statement().getAffectedTableNames();
         return tables == null
                 ? List.of()

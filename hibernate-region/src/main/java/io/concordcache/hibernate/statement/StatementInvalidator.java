@@ -6,21 +6,23 @@ import io.concordcache.hibernate.compat.Mutation;
 import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.compat.StatementListener;
 import io.concordcache.hibernate.database.DatabaseSchema;
-import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.database.RowSelector;
 import io.concordcache.hibernate.mapping.Cascade;
+import io.concordcache.hibernate.mapping.CascadeGraph;
 import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.DependencyGraph;
+import io.concordcache.hibernate.mapping.KeySource;
+import io.concordcache.hibernate.mapping.MappedTable;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
+import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.transaction.TransactionSync;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.persister.entity.EntityPersister;
@@ -31,11 +33,10 @@ import org.jspecify.annotations.Nullable;
 /** Locks the entries and query spaces that a statement changes, before it runs. Thread-safe. */
 public final class StatementInvalidator implements StatementListener {
     private final RegionContext context;
-    private final Map<String, String> normalizedNames = new ConcurrentHashMap<>();
-    private final Map<String, Reach> cascades = new ConcurrentHashMap<>();
+    private final RowSelector selector = new RowSelector();
+    private volatile @Nullable KnownCascades cascades;
 
-    /** The cascades that start at one table in a schema. */
-    private record Reach(DatabaseSchema schema, List<Cascade> cascades) {}
+    private record KnownCascades(DatabaseSchema schema, CascadeGraph graph) {}
 
     public StatementInvalidator(RegionContext context) {
         this.context = context;
@@ -44,32 +45,12 @@ public final class StatementInvalidator implements StatementListener {
     @Override
     public Runnable beforeMutation(SharedSessionContractImplementor session, Mutation mutation) {
         return TransactionSync.of(session).locks().lockForStatement(() -> {
-            MutationType type = mutation.type();
-            Object instance = mutation.instance();
-            if (mutation.target() instanceof EntityPersister persister) {
-                EntityWrite write = instance != null && persister.isInstance(instance)
-                        ? new EntityWrite(session, persister, type, instance)
-                        : null;
-
-                Set<String> columns = write == null ? null : write.columns(context.mapping());
-                tables(mutation)
-                        .forEach(table -> lock(
-                                session, new TableChange(table, type, columns), persister.getRootEntityName(), write));
-            } else {
-                String role = mutation.role();
-                Set<String> columns = context.mapping().joinColumns(role);
-                tables(mutation)
-                        .forEach(table -> lock(
-                                session,
-                                new TableChange(table, columns == null ? type : MutationType.UPDATE, columns),
-                                role,
-                                null));
-            }
+            Role writer = mutation.target() instanceof EntityPersister entity
+                    ? new Role(Role.Kind.ENTITY, entity.getRootEntityName())
+                    : new Role(Role.Kind.COLLECTION, mutation.role());
+            WriteContext write = new WriteContext(context, selector, session, mutation, writer);
+            mutation.tables().forEach(table -> lockWrite(write, table));
         });
-    }
-
-    private Stream<String> tables(Mutation mutation) {
-        return mutation.tables().stream().map(table -> normalizedNames.computeIfAbsent(table, SqlNames::normalize));
     }
 
     @Override
@@ -89,13 +70,18 @@ public final class StatementInvalidator implements StatementListener {
         return TransactionSync.of(session).locks().lockForStatement(() -> {
             Set<String> spaces = BulkStatements.writtenSpaces(statement);
             if (spaces.isEmpty()) {
-                anyChange().forEach(change -> lockReaders(session, change, null, null));
+                clearReaders(session, anyChange(), ClearCause.BULK_STATEMENT);
             }
             for (String space : spaces) {
-                String table = SqlNames.normalize(space);
-                lock(session, new TableChange(table, MutationType.UPDATE, null), null, null);
-                if (BulkStatements.mayDelete(statement)) {
-                    lock(session, new TableChange(table, MutationType.DELETE, null), null, null);
+                MappedTable table = context.mapping().table(SqlNames.normalize(space));
+                context.database().beforeWrite(table.name(), session);
+                KnownCascades known = cascades();
+                if (known == null) {
+                    clearReaders(session, anyChange(), ClearCause.BULK_STATEMENT);
+                } else {
+                    BulkStatements.changesOf(statement, table, known.schema)
+                            .forEach(change ->
+                                    clearReaders(session, known.graph.closureOf(change), ClearCause.BULK_STATEMENT));
                 }
             }
             lockSpaces(session, spaces);
@@ -128,97 +114,138 @@ public final class StatementInvalidator implements StatementListener {
                 .toList();
     }
 
-    /** @param writer the name of the role through which Hibernate writes, or null */
-    private void lock(
-            SharedSessionContractImplementor session,
-            TableChange change,
-            @Nullable String writer,
-            @Nullable EntityWrite write) {
-        context.database().beforeWrite(change.table(), session);
-        lockReaders(session, change, writer, write);
-        if (change.type() != MutationType.INSERT) {
-            effectsOf(change).forEach(effect -> lockReaders(session, effect, null, null));
+    /** @param sqlName that of one of the mutation's tables */
+    private void lockWrite(WriteContext write, String sqlName) {
+        SharedSessionContractImplementor session = write.session();
+        Mutation mutation = write.mutation();
+        String table = SqlNames.normalize(sqlName);
+        context.database().beforeWrite(table, session);
+        recordChange(session, table);
+        List<Dependency> unreported = new ArrayList<>();
+        for (Dependency each : context.mapping().graph().dependenciesOn(table)) {
+            if (mutation.type() == MutationType.INSERT
+                    && each.use() == Dependency.Use.PRIMARY_ROW
+                    && write.writer().kind() == Role.Kind.ENTITY) {
+                write.locks().rows().recordInsert(context.handleOf(each.role()));
+            }
+            if (!lockIfOwnEntry(write, each) && !isCoveredByKeyTable(write, each)) {
+                unreported.add(each);
+            }
+        }
+        KnownCascades known = cascades();
+        if (unreported.isEmpty() && known != null && known.graph.from(table).isEmpty()) {
+            return;
+        }
+        for (RowWrite rows : new MutationTranslator(
+                        context,
+                        session,
+                        mutation,
+                        context.mapping().table(table),
+                        mutation.statements().values(sqlName))
+                .translate()) {
+            unreported.stream()
+                    .filter(each -> each.isAffectedBy(rows.change()) || mayReuseKey(each, rows.type()))
+                    .forEach(each -> new DependentLocker(write, rows, each).lock());
+            if (known != null) {
+                lockCascades(write, rows, known.graph);
+            } else if (rows.type() != MutationType.INSERT) {
+                clearReaders(session, anyChange(), ClearCause.CASCADE);
+            }
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // a schema is replaced when it changes
-    private List<TableChange> effectsOf(TableChange change) {
-        DatabaseSchema schema = context.database().schema();
-        if (schema == null) {
-            return anyChange();
+    private void lockCascades(WriteContext write, RowWrite rows, CascadeGraph graph) {
+        CascadeWalk walk = new CascadeWalk(write, graph);
+        for (Cascade rule : walk.rulesOf(rows)) {
+            graph.closureOf(rule.effect()).forEach(effect -> recordChange(write.session(), effect.table()));
+            walk.follow(rows, rule);
         }
-        DependencyGraph graph = context.mapping().graph();
-        Reach reach = cascades.get(change.table());
-        if (reach == null || reach.schema != schema) {
-            reach = new Reach(schema, graph.cascadesFrom(change.table(), schema.cascades()));
-            if (graph.tables().contains(change.table())) {
-                cascades.put(change.table(), reach);
-            }
-        }
-        List<Cascade> possible = reach.cascades;
-        return possible.isEmpty()
-                ? List.of()
-                : possible.stream()
-                        .filter(each -> each.isCausedBy(change))
-                        .map(Cascade::effect)
-                        .toList();
     }
 
-    private void lockReaders(
-            SharedSessionContractImplementor session,
-            TableChange change,
-            @Nullable String writer,
-            @Nullable EntityWrite write) {
-        DependencyGraph graph = context.mapping().graph();
-        lockSpaces(session, graph.querySpacesOf(change.table()));
-        for (Dependency dependency : graph.dependenciesOn(change.table())) {
-            TransactionSync.of(session).locks().recordWrite();
-            if ((dependency.isAffectedBy(change) || mayReuseKey(dependency, change))
-                    && CacheMapping.access(session.getFactory(), dependency.role()) instanceof DomainAccess access) {
-                List<Object> keys = unreportedKeys(session, dependency, change, writer, write);
-                if (keys == null) {
-                    access.lockAll(session);
-                } else {
-                    keys.forEach(key -> access.lock(session, key));
-                }
-            }
+    /** Returns true if the mutation changes only the entry that it writes, and Hibernate or this method locks that. */
+    private boolean lockIfOwnEntry(WriteContext write, Dependency dependency) {
+        SharedSessionContractImplementor session = write.session();
+        Mutation mutation = write.mutation();
+        Role role = dependency.role();
+        if (!dependency.isPerEntry() || !role.name().equals(write.writer().name())) {
+            return false;
         }
+        // In a stateful session's transaction, WatchedInsertListener locks the exact keys before the commit.
+        if (mayReuseKey(dependency, mutation.type())) {
+            return session instanceof EventSource && session.isTransactionInProgress();
+        }
+        if (role.kind() != Role.Kind.ENTITY) {
+            return session instanceof EventSource;
+        }
+        EntityPersister entity = (EntityPersister) mutation.target();
+        Object instance = mutation.instance();
+        if (instance == null || !entity.isInstance(instance)) {
+            // A forced version increment has no instance, and Hibernate 6.6 does not report it.
+            return session instanceof EventSource && mutation.type() != MutationType.UPDATE;
+        }
+        if (!(session instanceof EventSource) && mutation.type() != MutationType.INSERT) {
+            DomainAccess.of(session.getFactory(), role)
+                    .lock(
+                            session,
+                            context.keys()
+                                    .ofEntity(
+                                            entity.getIdentifier(instance, session),
+                                            entity,
+                                            session.getFactory(),
+                                            session.getTenantIdentifier()));
+        }
+        return true;
+    }
+
+    /** An entity with several tables is inserted into, or deleted from, the one with the role's key too. */
+    private static boolean isCoveredByKeyTable(WriteContext write, Dependency dependency) {
+        KeySource keys = dependency.keys();
+        KeySource.Referrers keyTable = keys == null ? null : keys.referrers();
+        return keyTable != null
+                && (dependency.isPerEntry() || dependency.use() == Dependency.Use.ELEMENTS)
+                && write.writer().kind() == Role.Kind.ENTITY
+                && write.mutation().type() != MutationType.UPDATE
+                && (write.mutation().type() == MutationType.INSERT
+                        || write.mutation().tables().stream()
+                                .map(SqlNames::normalize)
+                                .anyMatch(keyTable.table()::equals));
     }
 
     /** Returns whether an insert may take the key of a row that plain SQL has deleted, and that is still cached. */
-    private boolean mayReuseKey(Dependency dependency, TableChange change) {
-        return change.type() == MutationType.INSERT
+    private boolean mayReuseKey(Dependency dependency, MutationType type) {
+        return type == MutationType.INSERT
                 && dependency.use() == Dependency.Use.PRIMARY_ROW
                 && context.freshness().watches(dependency.role());
     }
 
-    /** Returns the changed keys that Hibernate may not lock itself, or null if any may have changed. */
-    private @Nullable List<Object> unreportedKeys(
-            SharedSessionContractImplementor session,
-            Dependency dependency,
-            TableChange change,
-            @Nullable String writer,
-            @Nullable EntityWrite write) {
-        Role role = dependency.role();
-        if (!dependency.isPerEntry() || !role.name().equals(writer)) {
-            return write == null ? null : write.collectionKeys(dependency);
+    /** Returns null while the schema is unknown. */
+    @SuppressWarnings("ReferenceEquality") // a schema is replaced when it changes
+    private @Nullable KnownCascades cascades() {
+        DatabaseSchema schema = context.database().schema();
+        KnownCascades known = cascades;
+        if (schema != null && (known == null || known.schema != schema)) {
+            known = new KnownCascades(schema, context.mapping().graph().cascades(schema.cascades()));
+            cascades = known;
         }
-        // In a stateful session's transaction, WatchedInsertListener locks the exact keys before the commit.
-        if (mayReuseKey(dependency, change) && !(session instanceof EventSource && session.isTransactionInProgress())) {
-            return write != null && role.kind() == Role.Kind.ENTITY && write.hasIdBeforeInsert()
-                    ? List.of(write.cacheKey())
-                    : null;
+        return known;
+    }
+
+    private void clearReaders(
+            SharedSessionContractImplementor session, Iterable<TableChange> changes, ClearCause cause) {
+        for (TableChange change : changes) {
+            recordChange(session, change.table());
+            context.mapping().graph().dependenciesOn(change.table()).stream()
+                    .filter(each -> each.isAffectedBy(change))
+                    .forEach(each -> TransactionSync.of(session).locks().lockAll(context.handleOf(each.role()), cause));
         }
-        if (session instanceof EventSource) {
-            // A forced version increment has no instance, and Hibernate 6.6 does not report it.
-            return write == null && role.kind() == Role.Kind.ENTITY && change.type() == MutationType.UPDATE
-                    ? null
-                    : List.of();
+    }
+
+    private void recordChange(SharedSessionContractImplementor session, String table) {
+        DependencyGraph graph = context.mapping().graph();
+        lockSpaces(session, graph.querySpacesOf(table));
+        if (!graph.dependenciesOn(table).isEmpty()) {
+            TransactionSync.of(session).locks().recordWrite();
         }
-        if (write == null || role.kind() != Role.Kind.ENTITY) {
-            return null;
-        }
-        return change.type() == MutationType.INSERT ? List.of() : List.of(write.cacheKey());
     }
 
     private static void lockSpaces(SharedSessionContractImplementor session, Set<String> spaces) {

@@ -1,10 +1,13 @@
 package io.concordcache.hibernate.store;
 
+import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Slot;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,9 +17,6 @@ import org.hibernate.cache.CacheException;
 
 /** Invalidates changes that have already been committed. A repetition only costs misses. */
 public final class ChangeReplay {
-    /** The lock protects no commit, so it may expire early. A long one would keep entries uncached after a crash. */
-    private static final long LOCK_MILLIS = 5_000;
-
     private ChangeReplay() {}
 
     /**
@@ -24,10 +24,27 @@ public final class ChangeReplay {
      *
      * @throws StoreException if the store does not acknowledge the lock
      */
-    public static void invalidate(StoreConnection store, Iterable<Outbox.Item> items) {
-        TreeSet<Slot> slots = new TreeSet<>();
-        TreeSet<Slot> spaces = new TreeSet<>();
-        TreeSet<Long> caches = new TreeSet<>();
+    public static void invalidate(StoreConnection store, Collection<Outbox.Item> items, ClearCause cause) {
+        StoreConnection.LockResult result = lockAndUnlock(store, items, cause);
+        if (result == StoreConnection.LockResult.TOO_LARGE) {
+            // A query space without an entry is treated as changed.
+            result = lockAndUnlock(
+                    store,
+                    items.stream()
+                            .map(item -> new Outbox.Item(item.cacheName(), null, false, item.role()))
+                            .toList(),
+                    ClearCause.TOO_MANY_ROWS);
+        }
+        if (result != StoreConnection.LockResult.YES) {
+            throw new CacheException("a region was destroyed while its changes were being invalidated");
+        }
+    }
+
+    private static StoreConnection.LockResult lockAndUnlock(
+            StoreConnection store, Collection<Outbox.Item> items, ClearCause cause) {
+        LockBuilder builder = new LockBuilder(store.clearer().hasPrefixLocks());
+        Set<Slot> spaces = new TreeSet<>();
+        Set<RoleHandle> cleared = new HashSet<>();
         Map<String, Optional<CacheInfo>> byName = new HashMap<>();
         for (Outbox.Item item : items) {
             CacheInfo cache = byName.computeIfAbsent(
@@ -37,28 +54,29 @@ public final class ChangeReplay {
             if (cache == null) {
                 continue; // nothing is cached there
             }
-            if (item.key() == null) {
-                caches.add(cache.id());
-            } else {
-                (item.isSpace() ? spaces : slots).add(new Slot(cache.id(), item.key()));
+            Bytes key = item.key();
+            RoleHandle role = item.role();
+            if (key != null) {
+                builder.addKey(new Slot(cache.id(), key));
+                if (item.isSpace()) {
+                    spaces.add(new Slot(cache.id(), key));
+                }
+            } else if (role == null) {
+                builder.addCache(cache.id());
+            } else if (cleared.add(role)) {
+                builder.addRole(cache.id(), role, RoleLock.ALL);
             }
         }
-        slots.removeIf(slot -> caches.contains(slot.cacheId()));
-        slots.addAll(spaces);
-        if (slots.isEmpty() && caches.isEmpty()) {
-            return;
+        if (builder.isEmpty()) {
+            return StoreConnection.LockResult.YES;
         }
-        LockId lock = store.newLockId();
-        StoreConnection.LockResult locked =
-                store.lock(new Command.SoftLock(lock, LOCK_MILLIS, List.copyOf(slots), List.copyOf(caches)));
-        if (locked == StoreConnection.LockResult.TOO_LARGE) {
-            slots.forEach(slot -> caches.add(slot.cacheId()));
-            spaces.clear(); // a query space without an entry is treated as changed
-            locked = store.lock(new Command.SoftLock(lock, LOCK_MILLIS, List.of(), List.copyOf(caches)));
+        LockId id = store.newLockId();
+        StoreConnection.LockResult result =
+                store.lock(builder.build(id, RoleClearer.LOCK_MILLIS, List.of()), new BitSet());
+        if (result == StoreConnection.LockResult.YES) {
+            cleared.forEach(role -> store.clearer().count(role, cause));
+            store.unlock(id, List.of(), List.copyOf(spaces), Set.of());
         }
-        if (locked != StoreConnection.LockResult.YES) {
-            throw new CacheException("a region was destroyed while its changes were being invalidated");
-        }
-        store.unlock(lock, List.of(), List.copyOf(spaces), Set.of());
+        return result;
     }
 }

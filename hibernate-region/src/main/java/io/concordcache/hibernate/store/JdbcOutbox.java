@@ -10,6 +10,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -18,6 +19,7 @@ import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -37,6 +39,7 @@ public final class JdbcOutbox implements Outbox {
 
     private final SessionFactoryImplementor factory;
     private final StoreConnection store;
+    private final List<RoleHandle> roles;
     private final String insert;
     private final String select;
     private final String delete;
@@ -44,7 +47,9 @@ public final class JdbcOutbox implements Outbox {
     /** Whether the last poll failed, so that a failure is logged once. Confined to the timer thread. */
     private boolean failing;
 
-    private JdbcOutbox(SessionFactoryImplementor factory, Class<?> entity, StoreConnection store) {
+    private JdbcOutbox(
+            SessionFactoryImplementor factory, Class<?> entity, StoreConnection store, List<RoleHandle> roles) {
+        this.roles = roles;
         this.factory = factory;
         this.store = store;
         EntityPersister row = factory.getMappingMetamodel().getEntityDescriptor(entity.getName());
@@ -69,8 +74,12 @@ public final class JdbcOutbox implements Outbox {
      * @throws CacheException if the table cannot be read
      */
     public static Outbox start(
-            SessionFactoryImplementor factory, Class<?> entity, StoreConnection store, RegionSettings settings) {
-        JdbcOutbox outbox = new JdbcOutbox(factory, entity, store);
+            SessionFactoryImplementor factory,
+            Class<?> entity,
+            StoreConnection store,
+            RegionSettings settings,
+            List<RoleHandle> roles) {
+        JdbcOutbox outbox = new JdbcOutbox(factory, entity, store, roles);
         try {
             outbox.read();
         } catch (SQLException e) {
@@ -94,7 +103,7 @@ public final class JdbcOutbox implements Outbox {
                 statement.setString(1, UUID.randomUUID().toString());
                 statement.setString(2, item.cacheName());
                 statement.setBytes(3, item.key() == null ? null : item.key().unwrap());
-                statement.setInt(4, item.isSpace() ? 1 : 0);
+                statement.setInt(4, kindOf(item));
                 statement.addBatch();
             }
             var unused = statement.executeBatch();
@@ -104,6 +113,25 @@ public final class JdbcOutbox implements Outbox {
                             + " table failed, so it must be rolled back: " + e.getMessage(),
                     e);
         }
+    }
+
+    /** Returns 1 for a query space, 0 for a key, and a higher hash for a whole role. A node that knows no such role clears the region. */
+    private static int kindOf(Item item) {
+        RoleHandle role = item.role();
+        if (item.key() == null && role != null && !role.isAlone()) {
+            return 2 + (Arrays.hashCode(role.prefix().unwrap()) >>> 2);
+        }
+        return item.isSpace() ? 1 : 0;
+    }
+
+    private Item toItem(String cacheName, @Nullable Bytes key, int kind) {
+        List<Item> matches = key != null
+                ? List.of()
+                : roles.stream()
+                        .map(role -> new Item(role, null))
+                        .filter(item -> item.cacheName().equals(cacheName) && kindOf(item) == kind && kind > 1)
+                        .toList();
+        return matches.size() == 1 ? matches.get(0) : new Item(cacheName, key, kind == 1, null);
     }
 
     private void poll() {
@@ -129,7 +157,7 @@ public final class JdbcOutbox implements Outbox {
         do {
             rows = read();
             if (!rows.isEmpty()) {
-                ChangeReplay.invalidate(store, rows.stream().map(Row::item).toList());
+                ChangeReplay.invalidate(store, rows.stream().map(Row::item).toList(), ClearCause.OUTAGE);
                 delete(rows);
                 LOG.info("Replayed {} changes from the outbox", rows.size());
             }
@@ -146,7 +174,7 @@ public final class JdbcOutbox implements Outbox {
                     while (found.next()) {
                         byte[] key = found.getBytes(3);
                         Bytes item = key == null ? null : Bytes.wrap(key);
-                        rows.add(new Row(found.getString(1), new Item(found.getString(2), item, found.getInt(4) == 1)));
+                        rows.add(new Row(found.getString(1), toItem(found.getString(2), item, found.getInt(4))));
                     }
                 }
                 return rows;

@@ -12,9 +12,18 @@ public interface Outbox extends AutoCloseable {
     /**
      * A changed key or query space.
      *
-     * @param key null for the whole cache
+     * @param key null for the whole role
+     * @param role null if it is unknown, in which case the whole cache stands for it
      */
-    record Item(String cacheName, @Nullable Bytes key, boolean isSpace) {}
+    record Item(
+            String cacheName,
+            @Nullable Bytes key,
+            boolean isSpace,
+            @Nullable RoleHandle role) {
+        public Item(RoleHandle role, @Nullable Bytes key) {
+            this(role.region().cacheName(), key, key != null && role.region().isTimestamps(), role);
+        }
+    }
 
     /** Inserts the items within the session's transaction. */
     void write(SharedSessionContractImplementor session, List<Item> items);

@@ -37,8 +37,8 @@ public interface RegionHandle {
     /** Removes an entry on all nodes. Loads of it by transactions that are already running are rejected. */
     void invalidate(Bytes key);
 
-    /** Like {@link #invalidate}, for all entries. */
-    void clear();
+    /** Lets this node cache loads again at once, after it has cleared the region or a role in it. */
+    void afterClear();
 
     /** Counts a wait for the store that began at this {@link System#nanoTime} and ends now. */
     void recordWaitSince(long beganNanos);

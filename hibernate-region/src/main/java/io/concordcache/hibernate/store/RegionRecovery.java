@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.store;
 
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import java.sql.SQLException;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Invalidates changes that were committed without a soft lock, by clearing their regions or replaying the
+ * Invalidates changes that were committed without a soft lock, by clearing their roles or replaying the
  * {@link Outbox}. This node does not read the cache until that is done. Outages are detected by the store, not here.
  * Thread-safe.
  */
@@ -25,14 +24,15 @@ public final class RegionRecovery {
     private static final Logger LOG = Log.of(RegionRecovery.class);
 
     private final CacheStore store;
+    private final RoleClearer clearer;
     private final RetryTimer timer;
     private final Duration lockTimeout;
 
     /** The number of transactions without a lock that may commit at any moment. */
     private final AtomicInteger inFlight = new AtomicInteger();
 
-    /** Caches to clear, by name. A new value marks a change that a clear in flight may not cover. */
-    private final Map<String, Object> dirty = new ConcurrentHashMap<>();
+    /** Roles to clear. A new value marks a change that a clear in flight may not cover. */
+    private final Map<RoleHandle, Object> dirty = new ConcurrentHashMap<>();
 
     /** A recovery covers the requests that were counted before it began. */
     private final AtomicLong requested = new AtomicLong();
@@ -44,8 +44,9 @@ public final class RegionRecovery {
     /** Whether the last attempt failed. Guarded by this. */
     private boolean failing;
 
-    RegionRecovery(CacheStore store, RetryTimer timer, Duration lockTimeout) {
+    RegionRecovery(CacheStore store, RoleClearer clearer, RetryTimer timer, Duration lockTimeout) {
         this.store = store;
+        this.clearer = clearer;
         this.timer = timer;
         this.lockTimeout = lockTimeout;
     }
@@ -76,9 +77,9 @@ public final class RegionRecovery {
         schedule(Duration.ZERO);
     }
 
-    /** Like {@link #request}, for a recovery that also clears this cache. */
-    void requestClear(String cacheName) {
-        dirty.put(cacheName, new Object());
+    /** Like {@link #request}, for a recovery that also clears this role. */
+    void requestClear(RoleHandle role) {
+        dirty.put(role, new Object());
         request();
     }
 
@@ -118,16 +119,19 @@ public final class RegionRecovery {
     }
 
     /**
-     * Clears a cache by name, because the region may have been recreated. A cache created later rejects loads that
+     * Finds the cache by name, because the region may have been recreated. A cache created later rejects loads that
      * started before it.
      */
-    private void clear(String cacheName, Object change) {
+    private void clear(RoleHandle role, Object change) {
+        String cacheName = role.region().cacheName();
         CacheInfo cache = store.cache(cacheName);
         if (cache != null) {
-            var unused = store.execute(new Command.Clear(cache.id()));
-            LOG.warn("Cleared {}, which transactions changed without a lock", cacheName);
+            var unused = clearer.clear(cache.id(), role, RoleLock.ALL, ClearCause.OUTAGE);
+            LOG.warn(
+                    "Cleared {}, which transactions changed without a lock",
+                    role.isAlone() ? cacheName : role.name() + " in " + cacheName);
         }
-        dirty.remove(cacheName, change);
+        dirty.remove(role, change);
     }
 
     /** Makes a last attempt to clear, after the timer has stopped. Blocks on the store unless there is an outage. */
@@ -139,7 +143,10 @@ public final class RegionRecovery {
             LOG.warn(
                     "The session factory is closing before it could clear {}, which transactions changed without a lock."
                             + " Other nodes may read stale entries until they expire; clear these caches to prevent that",
-                    dirty.keySet());
+                    dirty.keySet().stream()
+                            .map(role -> role.region().cacheName())
+                            .distinct()
+                            .toList());
         }
     }
 
@@ -153,7 +160,7 @@ public final class RegionRecovery {
      * reported.
      */
     public final class UnlockedWrite {
-        private final Set<String> cacheNames = ConcurrentHashMap.newKeySet();
+        private final Set<RoleHandle> roles = ConcurrentHashMap.newKeySet();
         private final AtomicBoolean counted = new AtomicBoolean(true);
         private final Future<?> timeout;
 
@@ -162,8 +169,8 @@ public final class RegionRecovery {
             timeout = timer.schedule(this::invalidate, lockTimeout);
         }
 
-        public void addRegions(Set<RegionHandle> regions) {
-            regions.forEach(region -> cacheNames.add(region.cacheName()));
+        public void addRoles(Set<RoleHandle> changed) {
+            roles.addAll(changed);
         }
 
         /** Reports that the transaction has committed or rolled back. */
@@ -174,7 +181,7 @@ public final class RegionRecovery {
 
         private void invalidate() {
             if (outbox == null) {
-                cacheNames.forEach(name -> dirty.put(name, new Object()));
+                roles.forEach(role -> dirty.put(role, new Object()));
             }
             request();
             if (counted.getAndSet(false)) {

@@ -10,6 +10,7 @@ import io.concordcache.raft.config.ManagerUri;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
@@ -26,6 +27,7 @@ import io.concordcache.raft.store.StoreException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -76,6 +78,7 @@ public final class StoreConnection implements AutoCloseable {
     private final AtomicBoolean isRetryDue = new AtomicBoolean();
     private final RetryTimer timer = new RetryTimer();
     private final LoadQueue loads = new LoadQueue(timer, this::submit);
+    private final RoleClearer clearer;
     private final RegionRecovery recovery;
     private final CacheStore.Subscription outages;
 
@@ -93,7 +96,8 @@ public final class StoreConnection implements AutoCloseable {
         this.settings = settings;
         this.storeSettings = storeSettings;
         this.allowed = admitted;
-        this.recovery = new RegionRecovery(store, timer, settings.lockTimeout());
+        this.clearer = new RoleClearer(store, timer, this::newLockId);
+        this.recovery = new RegionRecovery(store, clearer, timer, settings.lockTimeout());
         this.outages = store.onOutageChange(this::outageChanged);
         if (store.outage() != null) {
             recovery.request();
@@ -296,6 +300,15 @@ public final class StoreConnection implements AutoCloseable {
         return store.submit(command).whenComplete((outcomes, failure) -> onOfferCompleted(region, failure));
     }
 
+    public RoleClearer clearer() {
+        return clearer;
+    }
+
+    /** Returns whether the store can tell at a commit which rows others have changed. It cannot if they may commit without a lock. */
+    public boolean detectsConflicts() {
+        return settings.onUnavailable() == LockFailurePolicy.FAIL && clearer.hasPrefixLocks();
+    }
+
     public LoadQueue loads() {
         return loads;
     }
@@ -366,12 +379,17 @@ public final class StoreConnection implements AutoCloseable {
     /**
      * Acquires a soft lock, and waits for the outcome.
      *
+     * @param failedChecks receives the indexes of the lock's checks that have found a write
      * @throws CacheException if the transaction must be rolled back
      * @throws StoreException if the store does not acknowledge the lock
      */
-    public LockResult lock(Command.SoftLock lock) {
+    public LockResult lock(Command.SoftLock lock, BitSet failedChecks) {
         try {
             Outcome outcome = store.execute(lock);
+            Bytes failed = outcome.beforeValue();
+            if (failed != null) {
+                failedChecks.or(BitSet.valueOf(failed.unwrap()));
+            }
             return switch (outcome.status()) {
                 case HELD -> LockResult.YES;
                 case NO_CACHE -> LockResult.NO_REGION;
@@ -383,6 +401,11 @@ public final class StoreConnection implements AutoCloseable {
         } catch (RequestRejectedException e) {
             if (isTooLarge(e) || isFull(e)) { // a full store rejects only a lock that needs several log entries
                 return LockResult.TOO_LARGE;
+            }
+            if (e.reason() == RequestRejectedException.Reason.NOT_UNDERSTOOD
+                    && lock.level() == FeatureLevel.PREFIX_LOCKS) {
+                clearer.forgetLevel();
+                return LockResult.NO_REGION;
             }
             throw e;
         }
@@ -417,7 +440,7 @@ public final class StoreConnection implements AutoCloseable {
     /** The result of a soft lock request. */
     public enum LockResult {
         YES,
-        /** A region was destroyed; nothing is locked. */
+        /** A region was destroyed, or the store was replaced; nothing is locked. */
         NO_REGION,
         /** A key, or the request as a whole, exceeds the store's limits; nothing is locked. */
         TOO_LARGE
@@ -438,32 +461,32 @@ public final class StoreConnection implements AutoCloseable {
      * Releases a soft lock and caches the written values, except those too large for the store. Waits up to the
      * operation timeout, then retries in the background until the lock expires.
      *
-     * @param regions are cleared if the store has lost the lock, because others may then have cached the old state
+     * @param roles are cleared if the store has lost the lock, because others may then have cached the old state
      */
-    public void unlock(LockId id, List<WrittenValue> written, List<Slot> marks, Set<RegionHandle> regions) {
+    public void unlock(LockId id, List<WrittenValue> written, List<Slot> marks, Set<RoleHandle> roles) {
         List<WrittenValue> largestFirst = new ArrayList<>(written);
         largestFirst.sort(Comparator.comparingInt(WrittenValue::size).reversed());
         long began = System.nanoTime();
         try {
-            while (!tryUnlock(id, largestFirst, marks, regions)) {
+            while (!tryUnlock(id, largestFirst, marks, roles)) {
                 largestFirst.remove(0);
             }
         } catch (StoreException e) {
             LOG.warn(
                     "Releasing a soft lock failed; retrying, and reading the locked entries from the database meanwhile: {}",
                     e.getMessage());
-            release(new Command.SoftUnlock(id, List.of(), marks), deadline(), regions);
+            release(new Command.SoftUnlock(id, List.of(), marks), deadline(), roles);
         }
-        regions.forEach(region -> region.recordWaitSince(began));
+        roles.stream().map(RoleHandle::region).distinct().forEach(region -> region.recordWaitSince(began));
     }
 
     /** Returns false if the caller should retry without the first value. */
-    private boolean tryUnlock(LockId id, List<WrittenValue> written, List<Slot> marks, Set<RegionHandle> regions) {
+    private boolean tryUnlock(LockId id, List<WrittenValue> written, List<Slot> marks, Set<RoleHandle> roles) {
         try {
             Outcome outcome = store.execute(new Command.SoftUnlock(
                     id, written.stream().map(WrittenValue::fill).toList(), marks));
             if (outcome.status() != Outcome.Status.HELD) {
-                clear(regions);
+                clear(roles, ClearCause.OUTAGE);
             }
             return true;
         } catch (RequestRejectedException e) {
@@ -482,30 +505,40 @@ public final class StoreConnection implements AutoCloseable {
         }
     }
 
-    private void release(Command.SoftUnlock unlock, long deadline, Set<RegionHandle> regions) {
+    private void release(Command.SoftUnlock unlock, long deadline, Set<RoleHandle> roles) {
         var unused = store.submit(unlock).whenComplete((outcomes, failure) -> {
             if (failure != null && System.nanoTime() - deadline < 0) {
-                var unusedToo = timer.schedule(() -> release(unlock, deadline, regions), RetryTimer.RETRY_DELAY);
+                var unusedToo = timer.schedule(() -> release(unlock, deadline, roles), RetryTimer.RETRY_DELAY);
             } else if (failure != null || outcomes.get(0).status() != Outcome.Status.HELD) {
-                clearLater(regions);
+                clearLater(roles);
             }
         });
     }
 
-    /** Clears regions now if the store is available, and otherwise as {@link #clearLater} does. */
-    public void clear(Set<? extends RegionHandle> regions) {
-        for (RegionHandle region : regions) {
+    /** Clears roles now if the store is available, and otherwise as {@link #clearLater} does. */
+    public void clear(Set<RoleHandle> roles, ClearCause cause) {
+        for (RoleHandle role : roles) {
             try {
-                region.clear();
+                evict(role, RoleLock.ALL, cause);
             } catch (StoreException | CacheException e) {
-                clearLater(Set.of(region));
+                clearLater(Set.of(role));
             }
         }
     }
 
-    /** Clears regions as soon as the store is available; this node does not read until then. Does not block. */
-    public void clearLater(Set<RegionHandle> regions) {
-        regions.forEach(region -> recovery.requestClear(region.cacheName()));
+    /**
+     * Removes entries of a role outside a transaction.
+     *
+     * @throws CacheException if the store does not acknowledge that
+     */
+    public void evict(RoleHandle role, RoleLock extent, ClearCause cause) {
+        inRegion(role.region(), cacheId -> clearer.clear(cacheId, role, extent, cause));
+        role.region().afterClear();
+    }
+
+    /** Clears roles as soon as the store is available; this node does not read until then. Does not block. */
+    public void clearLater(Set<RoleHandle> roles) {
+        roles.forEach(recovery::requestClear);
     }
 
     /**
@@ -515,10 +548,14 @@ public final class StoreConnection implements AutoCloseable {
      * @throws CacheException if the store does not acknowledge it
      */
     public void execute(RegionHandle region, LongFunction<Command> command) {
+        inRegion(region, cacheId -> store.execute(command.apply(cacheId)));
+    }
+
+    private static void inRegion(RegionHandle region, LongFunction<Outcome> eviction) {
         try {
-            if (store.execute(command.apply(region.cacheId())).status() == Outcome.Status.NO_CACHE) {
+            if (eviction.apply(region.cacheId()).status() == Outcome.Status.NO_CACHE) {
                 region.reopen(); // another node may have recreated and filled it
-                var unused = store.execute(command.apply(region.cacheId()));
+                var unused = eviction.apply(region.cacheId());
             }
         } catch (StoreException e) {
             throw new CacheException(

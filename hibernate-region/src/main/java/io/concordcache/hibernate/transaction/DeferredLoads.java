@@ -12,7 +12,7 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.engine.transaction.jta.platform.spi.JtaPlatform;
 
 /**
- * Holds a transaction's loads back until it has committed. Plain SQL on its connection may have changed the rows, and after a rollback no trigger
+ * Holds a transaction's loads back until it has committed. A trigger, or plain SQL on its connection, may have changed the rows, and after a rollback no trigger
  * would report that. Confined to the session's thread.
  */
 final class DeferredLoads implements Synchronization {
@@ -58,12 +58,20 @@ final class DeferredLoads implements Synchronization {
     @Override
     public void beforeCompletion() {
         try {
-            canCommit = !SessionInternals.isAborted(
-                    session.getJdbcCoordinator().getLogicalConnection().getPhysicalConnection());
-            session.getJdbcCoordinator().afterStatementExecution();
+            canCommit = !isAborted();
         } catch (SQLException | RuntimeException e) {
             canCommit = false;
         }
+    }
+
+    private boolean isAborted() throws SQLException {
+        if (!SessionInternals.abortsOnError(session)) {
+            return false;
+        }
+        boolean isAborted = SessionInternals.isAborted(
+                session.getJdbcCoordinator().getLogicalConnection().getPhysicalConnection());
+        session.getJdbcCoordinator().afterStatementExecution();
+        return isAborted;
     }
 
     /** A transaction manager may call this on its own thread for a rollback. */

@@ -1,49 +1,69 @@
 package io.concordcache.hibernate.transaction;
 
+import io.concordcache.hibernate.store.LockBuilder;
 import io.concordcache.hibernate.store.Outbox;
 import io.concordcache.hibernate.store.RegionHandle;
+import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.store.StoreConnection;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
-import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.hibernate.cache.CacheException;
 
-/** The keys and whole regions to lock with one command. */
-record LockRequest(List<LockTarget> keys, Set<RegionHandle> wholeRegions) {
-    /** Returns all regions that are involved. */
-    Set<RegionHandle> regions() {
-        Set<RegionHandle> regions = new LinkedHashSet<>(wholeRegions);
-        keys.forEach(target -> regions.add(target.region()));
-        return regions;
+/** The keys and roles to lock with one command, and the checks that it makes first. */
+record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, List<ConflictCheck> checks) {
+    /** Returns all roles in which something is locked. */
+    Set<RoleHandle> roles() {
+        Set<RoleHandle> roles = new LinkedHashSet<>(roleLocks.keySet());
+        keys.forEach(target -> roles.add(target.role()));
+        return roles;
+    }
+
+    List<RegionHandle> regions() {
+        return Stream.concat(roles().stream(), checks.stream().map(ConflictCheck::role))
+                .map(RoleHandle::region)
+                .distinct()
+                .toList();
     }
 
     /**
-     * Acquires the locks, and returns the regions that were locked as a whole.
+     * Acquires the locks, and returns the checks that have failed or could not be made.
      *
+     * @param onCoarsened receives the roles that had to be locked as a whole
      * @throws CacheException if the transaction must be rolled back
      * @throws StoreException if the store does not acknowledge the lock
      */
-    Set<RegionHandle> acquire(StoreConnection store, LockId id, long timeoutMillis) {
-        if (tryLock(store, id, timeoutMillis)) {
-            return Set.copyOf(wholeRegions);
+    List<ConflictCheck> acquire(
+            StoreConnection store, LockId id, long timeoutMillis, Consumer<RoleHandle> onCoarsened) {
+        BitSet failed = new BitSet();
+        if (tryLock(store, id, timeoutMillis, failed)) {
+            return failed.stream().mapToObj(checks::get).toList();
         }
-        LockRequest coarse = withRegionsForKeys();
-        if (coarse.tryLock(store, id, timeoutMillis)) {
-            return coarse.wholeRegions;
+        // A role's name alone may exceed the limit on keys.
+        LockRequest byRole = coarsened(role -> role);
+        if (byRole.tryLock(store, id, timeoutMillis, failed)
+                || coarsened(role -> RoleHandle.ofRegion(role.region())).tryLock(store, id, timeoutMillis, failed)) {
+            byRole.roleLocks.keySet().forEach(onCoarsened);
+            return checks;
         }
         throw new CacheException("this transaction's changes are too large for one soft lock, in the regions "
                 + regions().stream().map(RegionHandle::getName).toList());
     }
 
     /** Returns false if the keys are too large or too many. */
-    private boolean tryLock(StoreConnection store, LockId id, long timeoutMillis) {
-        StoreConnection.LockResult locked = store.lock(command(id, timeoutMillis));
+    private boolean tryLock(StoreConnection store, LockId id, long timeoutMillis, BitSet failed) {
+        StoreConnection.LockResult locked = send(store, id, timeoutMillis, failed);
         if (locked == StoreConnection.LockResult.NO_REGION) {
             regions().forEach(RegionHandle::reopen);
-            locked = store.lock(command(id, timeoutMillis));
+            locked = send(store, id, timeoutMillis, failed);
         }
         return switch (locked) {
             case YES -> true;
@@ -55,26 +75,35 @@ record LockRequest(List<LockTarget> keys, Set<RegionHandle> wholeRegions) {
     }
 
     /** Query spaces are few, and keep their own locks. */
-    private LockRequest withRegionsForKeys() {
-        Set<RegionHandle> all = regions();
-        all.removeIf(RegionHandle::isTimestamps);
+    private LockRequest coarsened(UnaryOperator<RoleHandle> scope) {
+        Map<RoleHandle, RoleLock> all = new LinkedHashMap<>();
+        roles().stream()
+                .filter(role -> !role.region().isTimestamps())
+                .forEach(role -> all.put(scope.apply(role), RoleLock.ALL));
         return new LockRequest(
-                keys.stream().filter(target -> target.region().isTimestamps()).toList(), all);
+                keys.stream().filter(target -> target.region().isTimestamps()).toList(), all, List.of());
     }
 
-    private Command.SoftLock command(LockId id, long timeoutMillis) {
-        return new Command.SoftLock(
-                id,
-                timeoutMillis,
-                keys.stream().map(target -> target.region().slot(target.key())).toList(),
-                wholeRegions.stream().map(RegionHandle::cacheId).toList());
+    private StoreConnection.LockResult send(StoreConnection store, LockId id, long timeoutMillis, BitSet failed) {
+        boolean hasPrefixLocks = store.clearer().hasPrefixLocks();
+        LockBuilder builder = new LockBuilder(hasPrefixLocks);
+        keys.forEach(target -> builder.addKey(target.region().slot(target.key())));
+        roleLocks.forEach((role, lock) -> builder.addRole(role.region().cacheId(), role, lock));
+        failed.set(0, checks.size(), !hasPrefixLocks);
+        return store.lock(
+                builder.build(
+                        id,
+                        timeoutMillis,
+                        hasPrefixLocks
+                                ? checks.stream().map(ConflictCheck::toCommand).toList()
+                                : List.of()),
+                failed);
     }
 
     List<Outbox.Item> toOutboxItems() {
-        List<Outbox.Item> items = new ArrayList<>();
-        keys.forEach(target -> items.add(new Outbox.Item(
-                target.region().cacheName(), target.key(), target.region().isTimestamps())));
-        wholeRegions.forEach(region -> items.add(new Outbox.Item(region.cacheName(), null, false)));
-        return items;
+        return Stream.concat(
+                        keys.stream().map(target -> new Outbox.Item(target.role(), target.key())),
+                        roleLocks.keySet().stream().map(role -> new Outbox.Item(role, null)))
+                .toList();
     }
 }

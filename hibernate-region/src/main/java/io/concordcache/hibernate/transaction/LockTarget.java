@@ -1,7 +1,16 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.RegionHandle;
+import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.raft.core.Bytes;
 
-/** A key or query space in a region. */
-record LockTarget(RegionHandle region, Bytes key) {}
+/** A key, marker or query space. */
+record LockTarget(RoleHandle role, Bytes key) {
+    static LockTarget ofSpace(RegionHandle timestamps, Bytes space) {
+        return new LockTarget(RoleHandle.ofRegion(timestamps), space);
+    }
+
+    RegionHandle region() {
+        return role.region();
+    }
+}

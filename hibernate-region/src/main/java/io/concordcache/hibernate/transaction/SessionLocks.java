@@ -1,6 +1,9 @@
 package io.concordcache.hibernate.transaction;
 
+import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RegionHandle;
+import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
@@ -56,7 +59,13 @@ public final class SessionLocks {
     /** The state of entities that the transaction inserted, then refreshed, and has not changed since. */
     private final Map<LockTarget, Bytes> refreshed = new HashMap<>();
 
-    private final Set<RegionHandle> wholeRegions = new LinkedHashSet<>();
+    private final RoleLocks roles;
+    private final ConditionalLocks conditional = new ConditionalLocks();
+    private final SessionRows rows;
+
+    /** The roles whose rows may differ from the state that Hibernate reports as written. */
+    private final Set<RoleHandle> withoutFills = new HashSet<>();
+
     private final Set<LockTarget> spaces = new LinkedHashSet<>();
     /** The spaces for which Hibernate has made the first of its two calls. */
     private final Set<LockTarget> reportedSpaces = new HashSet<>();
@@ -67,7 +76,7 @@ public final class SessionLocks {
     private Mode mode = Mode.PER_CHANGE;
     private Purpose purpose = Purpose.READ;
 
-    /** Set while {@link #lockForStatement} collects locks. */
+    /** Set while {@link #collect} runs. */
     private @Nullable LockRequest collected;
 
     private @Nullable SessionEventListener flushListener;
@@ -79,7 +88,19 @@ public final class SessionLocks {
         this.session = session;
         this.store = store;
         this.transaction = transaction;
-        this.lock = new TransactionLock(session, store, this::allLocks, wholeRegions);
+        this.roles = new RoleLocks(store.clearer());
+        this.rows = new SessionRows(session);
+        this.lock = new TransactionLock(
+                session, store, this::allLocks, role -> roles.addAll(role, ClearCause.TOO_MANY_ROWS));
+    }
+
+    public SessionRows rows() {
+        return rows;
+    }
+
+    /** Returns whether locks are only collected until the commit. */
+    public boolean isDeferred() {
+        return mode == Mode.DEFERRED;
     }
 
     /** Returns whether the session owns a transaction, so that Hibernate reports its completion. */
@@ -98,10 +119,14 @@ public final class SessionLocks {
 
     void beforeCompletion() {
         if (mode == Mode.DEFERRED) {
+            rows.settle();
             mode = Mode.COMMITTING;
         }
         if (purpose == Purpose.WRITE && hasChanged()) {
-            lock.acquireOrProceed(allLocks());
+            List<ConflictCheck> failed = lock.acquireOrProceed(allLocks());
+            if (!conditional.isEmpty()) {
+                collect(() -> conditional.resolve(failed));
+            }
         } else if (hasChanged() && !lock.tryAcquire()) {
             complete(false);
         }
@@ -110,7 +135,7 @@ public final class SessionLocks {
     private LockRequest allLocks() {
         List<LockTarget> places = new ArrayList<>(items.keySet());
         places.addAll(spaces);
-        return new LockRequest(places, wholeRegions);
+        return new LockRequest(places, roles.asMap(), conditional.checks());
     }
 
     /** Records a write of cached data, also one that needs no lock: the session must not cache its uncommitted inserts. */
@@ -133,27 +158,37 @@ public final class SessionLocks {
             complete(true);
         }
         boolean wasIdle = !hasChanged();
-        LockRequest locks = new LockRequest(new ArrayList<>(), new LinkedHashSet<>());
+        collect(locking);
+        return wasIdle && mode == Mode.PER_CHANGE ? () -> complete(true) : () -> {};
+    }
+
+    /** Acquires the locks that {@code locking} requests, with one command at most. */
+    private void collect(Runnable locking) {
+        if (mode == Mode.DEFERRED || collected != null) {
+            locking.run();
+            return;
+        }
+        Map<RoleHandle, RoleLock> before = Map.copyOf(roles.asMap());
+        LockRequest locks = new LockRequest(new ArrayList<>(), new LinkedHashMap<>(), List.of());
         collected = locks;
         try {
             locking.run();
-            if (!locks.keys().isEmpty() || !locks.wholeRegions().isEmpty()) {
+            if (!locks.keys().isEmpty() || !locks.roleLocks().isEmpty()) {
                 lock.acquireOrProceed(locks);
             }
-            if (purpose == Purpose.WRITE) {
+            if (purpose == Purpose.WRITE || hasChanged()) {
                 registerForCompletion();
             }
         } catch (RuntimeException e) {
             revert(() -> {
                 locks.keys().forEach(items::remove);
                 locks.keys().forEach(spaces::remove);
-                wholeRegions.removeAll(locks.wholeRegions());
+                roles.restore(before);
             });
             throw e;
         } finally {
             collected = null;
         }
-        return wasIdle && mode == Mode.PER_CHANGE ? () -> complete(true) : () -> {};
     }
 
     /** Without a transaction, releases the locks of statements when the flush ends, unless Hibernate holds others. */
@@ -184,7 +219,7 @@ public final class SessionLocks {
     }
 
     private boolean hasChanged() {
-        return !items.isEmpty() || !wholeRegions.isEmpty() || !spaces.isEmpty();
+        return !items.isEmpty() || !roles.asMap().isEmpty() || !conditional.isEmpty() || !spaces.isEmpty();
     }
 
     /** Avoids Hibernate's own {@code isEventSource} check, which joins the transaction; a join may be in progress. */
@@ -201,31 +236,67 @@ public final class SessionLocks {
         return transaction.get().hasWriters();
     }
 
-    public boolean isPending(RegionHandle region, Bytes key) {
+    public boolean isPending(RoleHandle role, Bytes key) {
         SharedTransaction<SessionLocks> shared = transaction.get();
         if (!shared.hasWriters()) {
             return false;
         }
-        LockTarget place = new LockTarget(region, key);
-        return shared.findWriter(each -> each.wholeRegions.contains(region) || each.items.containsKey(place)) != null;
+        LockTarget place = new LockTarget(role, key);
+        return shared.findWriter(each -> each.changedSince(role) == 0 || each.items.containsKey(place)) != null;
+    }
+
+    /** Returns the timestamp from which the transaction may have changed the role's entries without knowing their keys, or {@link Long#MAX_VALUE}. */
+    public long pendingSince(RoleHandle role) {
+        return hasPending()
+                ? transaction
+                        .get()
+                        .writers()
+                        .mapToLong(each -> each.changedSince(role))
+                        .min()
+                        .orElse(Long.MAX_VALUE)
+                : Long.MAX_VALUE;
+    }
+
+    private long changedSince(RoleHandle role) {
+        return Math.min(roles.lockedSince(role), conditional.atRiskSince(role));
+    }
+
+    /** Returns whether the transaction has inserted rows of the role, whose keys need no lock. */
+    public boolean hasInserted(RoleHandle role) {
+        return hasPending() && transaction.get().findWriter(each -> each.rows.hasInserted(role)) != null;
+    }
+
+    public boolean isCleared(RoleHandle role) {
+        return roles.isCleared(role);
     }
 
     public boolean isSpacePending(RegionHandle timestamps, Bytes space) {
-        LockTarget place = new LockTarget(timestamps, space);
+        LockTarget place = LockTarget.ofSpace(timestamps, space);
         return hasPending() && transaction.get().findWriter(each -> each.spaces.contains(place)) != null;
     }
 
-    public void lock(RegionHandle region, Bytes key) {
+    /** Locks keys whose change Hibernate does not know of. */
+    public void lockUnreported(RoleHandle role, List<Bytes> keys) {
+        withoutFills.add(role);
+        lockAliases(role, keys);
+    }
+
+    /** Locks further keys for a change, which Hibernate will not report as finished. */
+    public void lockAliases(RoleHandle role, List<Bytes> keys) {
+        collect(() -> keys.forEach(key -> lock(role, key)));
+    }
+
+    public void lock(RoleHandle role, Bytes key) {
         if (!mayWrite()) {
             // A refresh outside a transaction, whose completion is never reported.
             try {
-                region.invalidate(key);
+                role.region().invalidate(key);
             } catch (CacheException e) {
-                store.clearLater(Set.of(region));
+                store.clearLater(Set.of(role));
             }
             return;
         }
-        LockTarget place = new LockTarget(region, key);
+        LockTarget place = new LockTarget(role, key);
         refreshed.remove(place);
         transaction.get().addWriter(this);
         if (items.putIfAbsent(place, Optional.empty()) == null && mode != Mode.DEFERRED) {
@@ -240,22 +311,36 @@ public final class SessionLocks {
                 || session.getFactory().getSessionFactoryOptions().isAllowOutOfTransactionUpdateOperations();
     }
 
-    public void lockAll(RegionHandle region) {
+    public void lockAll(RoleHandle role, ClearCause cause) {
+        collect(() -> request(role, roles.addAll(role, cause)));
+    }
+
+    public void lockPart(RoleHandle role, RoleLock part) {
+        collect(() -> request(role, roles.addPart(role, part)));
+    }
+
+    private void request(RoleHandle role, @Nullable RoleLock grown) {
         transaction.get().addWriter(this);
-        if (!wholeRegions.add(region) || mode == Mode.DEFERRED) {
-            return;
+        if (grown != null && collected != null) {
+            collected.roleLocks().put(role, grown);
         }
-        if (collected != null) {
-            collected.wholeRegions().add(region);
-        } else {
-            try {
-                lock.acquireOrProceed(new LockRequest(List.of(), Set.of(region)));
-            } catch (CacheException e) {
-                revert(() -> wholeRegions.remove(region));
-                throw e;
-            }
-            registerForCompletion();
+    }
+
+    /**
+     * Runs {@code locking} before the commit if one of the checks fails, or at once if they cannot be made. They must follow the statements,
+     * whose row locks keep later writers out.
+     *
+     * @param since without a conflict, nothing has changed; with one, the role's entries from before this timestamp are still valid
+     */
+    public void lockOnConflict(List<ConflictCheck> checks, RoleHandle role, long since, Runnable locking) {
+        withoutFills.add(role);
+        if (!detectsConflicts() || !conditional.add(checks, role, since, locking)) {
+            locking.run();
         }
+    }
+
+    public boolean detectsConflicts() {
+        return mode == Mode.DEFERRED && store.detectsConflicts();
     }
 
     /**
@@ -263,7 +348,7 @@ public final class SessionLocks {
      * is reported only once stays locked until the lock expires.
      */
     public void markSpaceChanged(RegionHandle timestamps, Bytes space) {
-        LockTarget place = new LockTarget(timestamps, space);
+        LockTarget place = LockTarget.ofSpace(timestamps, space);
         if (reportedSpaces.contains(place)) {
             finishChange(place);
             return;
@@ -276,7 +361,7 @@ public final class SessionLocks {
     }
 
     public void lockSpace(RegionHandle timestamps, Bytes space) {
-        LockTarget place = new LockTarget(timestamps, space);
+        LockTarget place = LockTarget.ofSpace(timestamps, space);
         recordWrite();
         if (spaces.add(place) && mode != Mode.DEFERRED) {
             lockNow(place);
@@ -289,7 +374,7 @@ public final class SessionLocks {
             return;
         }
         try {
-            lock.acquireOrProceed(new LockRequest(List.of(place), Set.of()));
+            lock.acquireOrProceed(new LockRequest(List.of(place), Map.of(), List.of()));
         } catch (CacheException e) {
             revert(() -> {
                 items.remove(place);
@@ -315,11 +400,11 @@ public final class SessionLocks {
      * Records the value to cache when the key is unlocked, or null for none, and returns whether it may be cached.
      * Hibernate also reports a child session's writes to its parent.
      */
-    public boolean fill(RegionHandle region, Bytes key, @Nullable Bytes value) {
-        LockTarget place = new LockTarget(region, key);
+    public boolean fill(RoleHandle role, Bytes key, @Nullable Bytes value) {
+        LockTarget place = new LockTarget(role, key);
         if (!items.containsKey(place)) {
             SessionLocks holder = transaction.get().findWriter(each -> each.items.containsKey(place));
-            return holder != null && holder.fill(region, key, value);
+            return holder != null && holder.fill(role, key, value);
         }
         Bytes last = refreshed.getOrDefault(place, value);
         boolean locked = items.computeIfPresent(place, (same, before) -> Optional.ofNullable(last)) != null;
@@ -331,16 +416,16 @@ public final class SessionLocks {
      * Records the refreshed state of an entity that this transaction inserted. It is cached unless the entity changes
      * again.
      */
-    public void recordRefresh(RegionHandle region, Bytes key, Bytes value) {
-        LockTarget place = new LockTarget(region, key);
+    public void recordRefresh(RoleHandle role, Bytes key, Bytes value) {
+        LockTarget place = new LockTarget(role, key);
         if (items.containsKey(place)) {
             refreshed.put(place, value);
         }
     }
 
     /** Marks the change of a key as finished, and discards any value that the transaction wrote to it earlier. */
-    public void release(RegionHandle region, Bytes key) {
-        LockTarget place = new LockTarget(region, key);
+    public void release(RoleHandle role, Bytes key) {
+        LockTarget place = new LockTarget(role, key);
         items.computeIfPresent(place, (same, before) -> Optional.ofNullable(refreshed.get(place)));
         finishChange(place);
     }
@@ -383,7 +468,10 @@ public final class SessionLocks {
             List<StoreConnection.WrittenValue> written = new ArrayList<>();
             if (successful) {
                 items.forEach((place, value) -> {
-                    if (value.isPresent() && place.region().isOpen() && !wholeRegions.contains(place.region())) {
+                    if (value.isPresent()
+                            && place.region().isOpen()
+                            && !roles.asMap().containsKey(place.role())
+                            && !withoutFills.contains(place.role())) {
                         Slot slot = place.region().slot(place.key());
                         written.add(
                                 new StoreConnection.WrittenValue(place.region(), new Command.Fill(slot, value.get())));
@@ -397,12 +485,16 @@ public final class SessionLocks {
                             .filter(place -> place.region().isOpen())
                             .map(place -> place.region().slot(place.key()))
                             .toList(),
-                    allLocks().regions());
+                    allLocks().roles());
+            roles.countClears();
         }
         lock.reset();
         items.clear();
         refreshed.clear();
-        wholeRegions.clear();
+        roles.restore(Map.of());
+        conditional.clear();
+        withoutFills.clear();
+        rows.afterCompletion();
         spaces.clear();
         reportedSpaces.clear();
         purpose = Purpose.READ;

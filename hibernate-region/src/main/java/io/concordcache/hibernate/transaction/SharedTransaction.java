@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.engine.transaction.jta.platform.spi.JtaPlatform;
@@ -49,6 +50,10 @@ public final class SharedTransaction<S> {
     @Nullable
     S findWriter(Predicate<S> predicate) {
         return changed.stream().filter(predicate).findFirst().orElse(null);
+    }
+
+    Stream<S> writers() {
+        return changed.stream();
     }
 
     boolean hasWriters() {

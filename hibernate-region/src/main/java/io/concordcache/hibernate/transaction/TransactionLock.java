@@ -2,14 +2,15 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.Outbox;
-import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RegionRecovery;
+import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
-import java.util.Set;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -20,7 +21,7 @@ final class TransactionLock {
     private final SharedSessionContractImplementor session;
     private final StoreConnection store;
     private final Supplier<LockRequest> allLocks;
-    private final Set<RegionHandle> wholeRegions;
+    private final Consumer<RoleHandle> onCoarsened;
     private @Nullable LockId lock;
     /** The store's generation when the lock was first requested. */
     private long lockGeneration;
@@ -35,17 +36,17 @@ final class TransactionLock {
 
     /**
      * @param allLocks supplies everything that the session has changed so far
-     * @param wholeRegions receives the regions that had to be locked as a whole
+     * @param onCoarsened receives the roles that had to be locked as a whole
      */
     TransactionLock(
             SharedSessionContractImplementor session,
             StoreConnection store,
             Supplier<LockRequest> allLocks,
-            Set<RegionHandle> wholeRegions) {
+            Consumer<RoleHandle> onCoarsened) {
         this.session = session;
         this.store = store;
         this.allLocks = allLocks;
-        this.wholeRegions = wholeRegions;
+        this.onCoarsened = onCoarsened;
     }
 
     /** Returns whether there is a lock or an unlocked write to complete. */
@@ -78,16 +79,20 @@ final class TransactionLock {
             if (!(e instanceof StoreUnavailableException)) {
                 store.abandon(id);
             }
-            store.clearLater(allLocks.get().regions()); // a refresh may follow a change outside Hibernate
+            store.clearLater(allLocks.get().roles()); // a refresh may follow a change outside Hibernate
             return false;
         }
     }
 
-    /** Adds to the lock. If the store does not acknowledge that, continues unlocked or throws, as the failure policy requires. */
-    void acquireOrProceed(LockRequest request) {
+    /**
+     * Adds to the lock. If the store does not acknowledge that, continues unlocked or throws, as the failure policy requires.
+     *
+     * @return the checks that have failed or could not be made
+     */
+    List<ConflictCheck> acquireOrProceed(LockRequest request) {
         if (unlocked != null) {
             proceedUnlocked(request);
-            return;
+            return request.checks();
         }
         boolean isFirst = lock == null;
         LockId id = lock == null ? store.newLockId() : lock;
@@ -97,12 +102,13 @@ final class TransactionLock {
             lockedAtNanos = System.nanoTime();
         }
         try {
-            acquire(id, request);
+            List<ConflictCheck> failed = acquire(id, request);
             long generation = store.generation();
             if (!isFirst && generation != lockGeneration) {
                 acquire(id, allLocks.get()); // a restarted store knows only the keys of the last request
                 lockGeneration = generation;
             }
+            return failed;
         } catch (StoreException e) {
             if (isFirst) {
                 lock = null;
@@ -117,13 +123,14 @@ final class TransactionLock {
             if (!isFirst) {
                 store.abandon(id);
             }
+            return request.checks();
         }
     }
 
-    private void acquire(LockId id, LockRequest request) {
+    private List<ConflictCheck> acquire(LockId id, LockRequest request) {
         long began = System.nanoTime();
         try {
-            wholeRegions.addAll(request.acquire(store, id, timeoutMillis()));
+            return request.acquire(store, id, timeoutMillis(), onCoarsened);
         } finally {
             request.regions().forEach(region -> region.recordWaitSince(began));
         }
@@ -137,7 +144,7 @@ final class TransactionLock {
         if (unlocked == null) {
             unlocked = store.beginUnlockedWrite();
         }
-        unlocked.addRegions(request.regions());
+        unlocked.addRoles(request.roles());
     }
 
     private void writeTo(Outbox outbox, LockRequest request) {

@@ -110,12 +110,7 @@ class DifferentialCanaryTest {
                 ((Map<String, CacheMapping.EntityColumns>)
                                 field(mapping, "entities").get(mapping))
                         .replaceAll((name, old) -> new CacheMapping.EntityColumns(
-                                old.ofAttributes(),
-                                old.inserted(),
-                                old.generated(),
-                                old.isDynamicUpdate(),
-                                (state, types) -> true,
-                                (state, types) -> true));
+                                old.layout(), (state, types) -> true, (state, types) -> true));
             case PARTIAL_FETCHES -> trustAllFetches(context);
             case UNIQUE_KEYS ->
                 ((Set<?>) field(mapping.limitations(), "bypassedRoles").get(mapping.limitations())).clear();

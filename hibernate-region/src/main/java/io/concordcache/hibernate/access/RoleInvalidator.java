@@ -1,0 +1,118 @@
+package io.concordcache.hibernate.access;
+
+import io.concordcache.hibernate.codec.IdSpellings;
+import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.store.ClearCause;
+import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.hibernate.store.RoleLock;
+import io.concordcache.hibernate.transaction.ConflictCheck;
+import io.concordcache.hibernate.transaction.SessionLocks;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.core.Bytes;
+import java.util.List;
+import java.util.Objects;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+
+/** Locks and evicts the entries of one role, under all keys that a row may have: for other tenants, and in other spellings. Thread-safe. */
+public final class RoleInvalidator {
+    private final RegionContext context;
+    private final Role role;
+    private final RoleHandle handle;
+    private final boolean hasTenants;
+    private final boolean hasAmbiguousKeys;
+
+    RoleInvalidator(BaseRegion region, Role role) {
+        this.context = region.context();
+        this.role = role;
+        boolean isAlone = context.mapping().cachedRoles().stream()
+                .filter(other -> !other.equals(role))
+                .noneMatch(other -> Objects.requireNonNull(CacheMapping.access(context.sessionFactory(), other))
+                        .getRegion()
+                        .getName()
+                        .equals(region.getName()));
+        handle = new RoleHandle(region, role.label(), context.keys().prefix(role), isAlone);
+        hasTenants = CacheMapping.hasTenants(context.sessionFactory());
+        hasAmbiguousKeys = context.mapping().limitations().hasAmbiguousKeys(role);
+    }
+
+    public RoleHandle handle() {
+        return handle;
+    }
+
+    /** Returns false for a key that writers of its row would not find. */
+    boolean isReachable(RegionKey key) {
+        return !hasAmbiguousKeys || IdSpellings.isCacheable(key.parts());
+    }
+
+    /** Locks a key whose change Hibernate reports. */
+    void lock(SharedSessionContractImplementor session, RegionKey key) {
+        SessionLocks locks = TransactionSync.of(session).locks();
+        if (!locks.mayWrite() || (key.isCacheable() && !hasAmbiguousKeys && !isShared(session))) {
+            locks.lock(handle, key.bytes());
+        } else if (!key.isCacheable()) {
+            locks.lockAll(handle, ClearCause.UNKNOWN_KEY);
+        } else if (!isShared(session)
+                && isReachable(key)
+                && !spellings(key.parts()).isEmpty()) {
+            locks.lock(handle, key.bytes());
+            locks.lockAliases(handle, keysOf(session, spellings(key.parts())));
+        } else {
+            lockId(session, key.parts());
+        }
+    }
+
+    /** Locks the entries of a disassembled identifier. */
+    public void lockId(SharedSessionContractImplementor session, Object parts) {
+        SessionLocks locks = TransactionSync.of(session).locks();
+        List<Object> spellings = spellings(parts);
+        if (spellings.isEmpty()) {
+            locks.lockAll(handle, ClearCause.AMBIGUOUS_ID);
+        } else if (isShared(session)) {
+            locks.lockPart(handle, ofAllTenants(spellings));
+        } else {
+            locks.lockUnreported(handle, keysOf(session, spellings));
+        }
+    }
+
+    /** Returns a check that fails if another transaction has locked the entries of a disassembled identifier. */
+    public ConflictCheck checkOf(SharedSessionContractImplementor session, Object parts, long since) {
+        Object spelling = spellings(parts).stream().findFirst().orElse(parts);
+        return new ConflictCheck(handle, context.keys().ofParts(spelling, role, session.getTenantIdentifier()), since);
+    }
+
+    /** Hibernate evicts single natural ids only for a delete, which also locks them. */
+    void evict(RegionKey key) {
+        List<Object> spellings = spellings(key.parts());
+        if (role.kind() == Role.Kind.NATURAL_ID || !(hasTenants || hasAmbiguousKeys)) {
+            handle.region().invalidate(key.bytes());
+        } else if (spellings.isEmpty()) {
+            context.store().evict(handle, RoleLock.ALL, ClearCause.AMBIGUOUS_ID);
+        } else {
+            context.store().evict(handle, ofAllTenants(spellings), ClearCause.EVICTION);
+        }
+    }
+
+    private List<Bytes> keysOf(SharedSessionContractImplementor session, List<Object> spellings) {
+        return spellings.stream()
+                .map(each -> context.keys().ofParts(each, role, session.getTenantIdentifier()))
+                .toList();
+    }
+
+    private RoleLock ofAllTenants(List<Object> spellings) {
+        return RoleLock.ofIds(spellings.stream().map(context.keys()::suffix).toList());
+    }
+
+    private List<Object> spellings(Object parts) {
+        return hasAmbiguousKeys ? IdSpellings.of(parts) : List.of(parts);
+    }
+
+    private boolean isShared(SharedSessionContractImplementor session) {
+        return ((session.getTenantIdentifierValue() != null || hasTenants)
+                        && !context.mapping().isPerTenant(role))
+                || TransactionSync.of(session).isRootTenant();
+    }
+}

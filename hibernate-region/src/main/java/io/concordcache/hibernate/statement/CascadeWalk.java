@@ -1,0 +1,76 @@
+package io.concordcache.hibernate.statement;
+
+import io.concordcache.hibernate.database.RowValues;
+import io.concordcache.hibernate.mapping.Cascade;
+import io.concordcache.hibernate.mapping.CascadeGraph;
+import io.concordcache.hibernate.mapping.Dependency;
+import io.concordcache.hibernate.mapping.TableChange;
+import io.concordcache.hibernate.store.ClearCause;
+import io.concordcache.hibernate.store.RoleHandle;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Follows a write through the database's cascades, and locks the readers of the rows that it reaches. Used once, on the session's thread. */
+final class CascadeWalk {
+    /** Ends the walk through a deep tree or a cycle of rows. */
+    private static final int MAX_STEPS = 1_000;
+
+    private final WriteContext context;
+    private final CascadeGraph cascades;
+    private final Deque<Cascade> path = new ArrayDeque<>();
+    private int steps;
+
+    CascadeWalk(WriteContext context, CascadeGraph cascades) {
+        this.context = context;
+        this.cascades = cascades;
+    }
+
+    /** Returns the rules that a write triggers directly. */
+    List<Cascade> rulesOf(RowWrite write) {
+        return cascades.causedBy(write.change()).stream()
+                .filter(rule -> !Set.of().equals(write.updatedAmong(rule.cause().columns())))
+                .toList();
+    }
+
+    void follow(RowWrite cause, Cascade rule) {
+        List<RoleHandle> below = cascades.closureOf(rule.effect()).stream()
+                .flatMap(this::readersOf)
+                .map(each -> context.cache().handleOf(each.role()))
+                .distinct()
+                .filter(role -> !context.locks().isCleared(role))
+                .toList();
+        if (below.isEmpty()) {
+            return;
+        }
+        path.push(rule);
+        try {
+            if (rule.link().isEmpty() || ++steps > MAX_STEPS) {
+                throw new UnknownKeysException(ClearCause.CASCADE);
+            }
+            RowSet rows = cause.rows()
+                    .referrers(context.cache().mapping().table(rule.effect().table()), rule.link());
+            RowWrite effect = new RowWrite(rule.effect(), rows, RowValues.EMPTY, Set.of(), null, false);
+            readersOf(rule.effect()).forEach(each -> new DependentLocker(context, effect, each).lock());
+            // Two rounds through a cycle, even without rows, add the checks for all that others may add meanwhile.
+            boolean isExhausted = Collections.frequency(path, rule) > 2
+                    && rows.read(rows.restricted(), context.selectorFor(below.get(0)))
+                            .isEmpty();
+            if (!isExhausted) {
+                rulesOf(effect).forEach(next -> follow(effect, next));
+            }
+        } catch (UnknownKeysException e) {
+            below.forEach(role -> context.locks().lockAll(role, e.reason()));
+        } finally {
+            path.pop();
+        }
+    }
+
+    private Stream<Dependency> readersOf(TableChange change) {
+        return context.cache().mapping().graph().dependenciesOn(change.table()).stream()
+                .filter(each -> each.isAffectedBy(change));
+    }
+}

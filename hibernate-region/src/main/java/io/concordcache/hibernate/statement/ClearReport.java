@@ -1,0 +1,162 @@
+package io.concordcache.hibernate.statement;
+
+import io.concordcache.hibernate.database.DatabaseSchema;
+import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Cascade;
+import io.concordcache.hibernate.mapping.CascadeGraph;
+import io.concordcache.hibernate.mapping.Dependency;
+import io.concordcache.hibernate.mapping.DependencyGraph;
+import io.concordcache.hibernate.mapping.KeySource;
+import io.concordcache.hibernate.mapping.MappedTable;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.mapping.TableChange;
+import io.concordcache.hibernate.region.RegionContext;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+
+/** Names the mappings whose writes of single rows clear a role, with the remedies. */
+public final class ClearReport {
+    private final RegionContext context;
+    private final CacheMapping mapping;
+    private final Set<String> lines = new TreeSet<>();
+
+    private ClearReport(RegionContext context) {
+        this.context = context;
+        mapping = context.mapping();
+    }
+
+    /** Returns one message, or nothing if there is no such mapping. */
+    public static Optional<String> of(RegionContext context) {
+        ClearReport report = new ClearReport(context);
+        DatabaseSchema schema = Objects.requireNonNullElseGet(
+                context.database().schema(), () -> new DatabaseSchema(List.of(), Map.of(), Set.of()));
+        DependencyGraph graph = report.mapping.graph();
+        CascadeGraph cascades = graph.cascades(schema.cascades());
+        report.mapping.cachedRoles().forEach(report::checkKeys);
+        for (String table : graph.tables()) {
+            if (report.mapping.table(table).isPhysical()) {
+                graph.dependenciesOn(table).forEach(each -> report.checkDependency(each, schema));
+                cascades.from(table).forEach(rule -> report.checkCascade(rule, cascades, schema));
+            }
+        }
+        return report.lines.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "These writes of single rows clear all cached entries of a role (see 'What still clears' in docs/hibernate.md):"
+                                + String.join("", report.lines));
+    }
+
+    private void add(Role role, String write, String remedy) {
+        if (mapping.signature(role) != null) {
+            lines.add("\n  " + role.label() + ": " + write + ". " + remedy);
+        }
+    }
+
+    private void checkKeys(Role role) {
+        if (mapping.limitations().hasAmbiguousKeys(role) && !hasGeneratedUuids(role)) {
+            add(
+                    role,
+                    "each change, because its keys may differ in Java but not in the database, by case, scale or time zone",
+                    "Use an integer, UUID or Instant, or declare a case-sensitive collation with @Collate");
+        }
+    }
+
+    private boolean hasGeneratedUuids(Role role) {
+        MappingMetamodelImplementor model = context.sessionFactory().getMappingMetamodel();
+        EntityPersister owner = role.kind() == Role.Kind.COLLECTION
+                ? model.getCollectionDescriptor(role.name()).getOwnerEntityPersister()
+                : model.getEntityDescriptor(role.name());
+        return role.kind() != Role.Kind.NATURAL_ID
+                && owner.getGenerator()
+                        .getClass()
+                        .getSimpleName()
+                        .toLowerCase(Locale.ROOT)
+                        .contains("uuid");
+    }
+
+    private void checkDependency(Dependency dependency, DatabaseSchema schema) {
+        Role role = dependency.role();
+        Set<Role> writers = new HashSet<>(mapping.table(dependency.table()).roles());
+        writers.removeIf(writer -> dependency.isPerEntry() && writer.name().equals(role.name()));
+        if (writers.isEmpty()) {
+            return;
+        }
+        KeySource keys = dependency.keys();
+        String write = "a change of what it reads from " + dependency.table();
+        if (keys == null && dependency.use() == Dependency.Use.SUBQUERY) {
+            add(
+                    role,
+                    write + " by a subquery or @Synchronize",
+                    "Use a formula on one table, as in 'from child c where c.parent_id = id', or store the result in a column");
+        } else if (keys == null || mapping.keyShape(role) == null) {
+            add(
+                    role,
+                    write + ", because no plain columns lead to its key",
+                    "Join by identifiers, without formulas, column transformers, composite user types or TABLE_PER_CLASS");
+        } else if (mapping.isPerTenant(role) && !writers.stream().allMatch(mapping::isPerTenant)) {
+            add(role, write + ", which all tenants share", "If that is frequent, do not cache the role");
+        } else if (keys.referrers() != null && !isSelectable(keys.referrers().table(), schema)) {
+            addUnselectable(role, write, keys.referrers().table());
+        }
+    }
+
+    private void checkCascade(Cascade rule, CascadeGraph cascades, DatabaseSchema schema) {
+        MappedTable parent = mapping.table(rule.cause().table());
+        Set<String> referenced = rule.cause().columns();
+        if (referenced != null
+                && referenced.stream()
+                        .allMatch(column -> parent.writersOf(column).isEmpty())) {
+            return;
+        }
+        String child = rule.effect().table();
+        Set<String> foreignKey = rule.link().keySet();
+        List<String> rowKey = mapping.table(child).rowKey();
+        boolean isNoticed = (!rowKey.isEmpty() && foreignKey.containsAll(rowKey))
+                || !PathChecks.witnesses(context, child, foreignKey).isEmpty();
+        String write = (referenced == null ? "a delete from " : "an update of ") + parent.name()
+                + ", which cascades to " + child;
+        for (TableChange change : cascades.closureOf(rule.effect())) {
+            for (Dependency reader : mapping.graph().dependenciesOn(change.table())) {
+                if (!reader.isAffectedBy(change)) {
+                    continue;
+                }
+                if (foreignKey.isEmpty()) {
+                    add(
+                            reader.role(),
+                            write,
+                            "Refer to an identifier or a column that is not updatable, with ON DELETE CASCADE or SET NULL");
+                } else if (!isNoticed && !(change.equals(rule.effect()) && reader.readsAll(foreignKey))) {
+                    add(
+                            reader.role(),
+                            write,
+                            "Map and cache that table with its foreign key, without sql-changes, or let Hibernate cascade instead");
+                } else if (!isSelectable(child, schema)) {
+                    addUnselectable(reader.role(), write, child);
+                } else if (mapping.isPerTenant(reader.role())
+                        && !parent.roles().stream().allMatch(mapping::isPerTenant)) {
+                    add(reader.role(), write + " for all tenants", "If that is frequent, do not cache the role");
+                }
+            }
+        }
+    }
+
+    private boolean isSelectable(String table, DatabaseSchema schema) {
+        return mapping.table(table).sqlName() != null
+                && !schema.unreadableTables().contains(table);
+    }
+
+    private void addUnselectable(Role role, String write, String table) {
+        add(
+                role,
+                write + ", because its keys cannot be selected",
+                "The table " + table + " needs a unique name, the SELECT privilege and no row-level security");
+    }
+}

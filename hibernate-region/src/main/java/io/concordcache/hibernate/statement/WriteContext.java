@@ -1,0 +1,134 @@
+package io.concordcache.hibernate.statement;
+
+import io.concordcache.hibernate.access.DomainAccess;
+import io.concordcache.hibernate.access.RoleInvalidator;
+import io.concordcache.hibernate.compat.Mutation;
+import io.concordcache.hibernate.database.DatabaseSchema;
+import io.concordcache.hibernate.database.RowSelector;
+import io.concordcache.hibernate.database.RowValues;
+import io.concordcache.hibernate.mapping.KeyShape;
+import io.concordcache.hibernate.mapping.MappedTable;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.store.ClearCause;
+import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.hibernate.transaction.SessionLocks;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.jspecify.annotations.Nullable;
+
+/** The session and the mutation whose dependents are being locked, and their access to the database. */
+record WriteContext(
+        RegionContext cache,
+        RowSelector database,
+        SharedSessionContractImplementor session,
+        Mutation mutation,
+        Role writer) {
+    /** For each role and transaction. A batch job then clears the role, instead of doubling its statements. */
+    private static final int MAX_SELECTS = 100;
+
+    /** Stays below each database's limit on parameters. */
+    private static final int MAX_PARAMETERS = 500;
+
+    SessionLocks locks() {
+        return TransactionSync.of(session).locks();
+    }
+
+    /** Returns the timestamp before which all commits are visible to the session's selects. */
+    long began() {
+        return TransactionSync.of(session).getCachingTimestamp();
+    }
+
+    RoleInvalidator invalidator(Role role) {
+        return DomainAccess.of(session.getFactory(), role).invalidator();
+    }
+
+    /** Returns whether the write may change a role's entries for other tenants, whose rows the session may not see. */
+    boolean crossesTenants(Role role) {
+        return cache.mapping().isPerTenant(role)
+                && !role.name().equals(writer.name())
+                && !cache.mapping().isPerTenant(writer);
+    }
+
+    /** Returns the disassembled identifier for the values of a role's key columns. */
+    Object toId(Role role, List<@Nullable Object> values) {
+        KeyShape shape = cache.mapping().keyShape(role);
+        try {
+            return Objects.requireNonNull(shape).toParts(values);
+        } catch (RuntimeException notConvertible) {
+            throw new UnknownKeysException(ClearCause.UNKNOWN_KEY);
+        }
+    }
+
+    RowSet.Selector selectorFor(RoleHandle role) {
+        return (table, columns, examples) -> examples.isEmpty() ? List.of() : select(role, table, columns, examples);
+    }
+
+    private List<RowValues> select(
+            RoleHandle role, MappedTable table, Collection<String> columns, List<RowValues> examples) {
+        if (!cache.store().clearer().hasPrefixLocks()) {
+            throw new UnknownKeysException(ClearCause.FEATURE_LEVEL);
+        }
+        DatabaseSchema schema = cache.database().schema();
+        Predicate<String> isSelectable = column -> schema != null && database.canSelect(schema, table, column);
+        // A version or an old value in the condition could hide a row from an older snapshot.
+        RowValues first = examples.get(0);
+        Collection<String> restricted =
+                !table.rowKey().isEmpty() && first.has(table.rowKey()) ? table.rowKey() : first.columns();
+        List<String> selected = Stream.concat(columns.stream(), keyColumnsIn(table))
+                .distinct()
+                .filter(isSelectable)
+                .sorted()
+                .toList();
+        if (restricted.isEmpty() || !restricted.stream().allMatch(isSelectable) || selected.isEmpty()) {
+            throw new UnknownKeysException(ClearCause.UNKNOWN_KEY);
+        }
+        List<RowValues> rows = new ArrayList<>();
+        int step = MAX_PARAMETERS / restricted.size();
+        for (int from = 0; from < examples.size(); from += step) {
+            if (locks().rows().countSelect(role) > MAX_SELECTS) {
+                throw new UnknownKeysException(ClearCause.TOO_MANY_ROWS);
+            }
+            rows.addAll(selectOnce(
+                    table,
+                    selected,
+                    examples.stream()
+                            .skip(from)
+                            .limit(step)
+                            .map(each -> each.filter(restricted::contains))
+                            .toList()));
+            if (rows.size() >= RowSelector.MAX_ROWS) {
+                throw new UnknownKeysException(ClearCause.TOO_MANY_ROWS);
+            }
+        }
+        return rows;
+    }
+
+    private List<RowValues> selectOnce(MappedTable table, List<String> columns, List<RowValues> examples) {
+        List<RowValues> rows;
+        try {
+            rows = database.select(session, table, columns, examples);
+        } catch (IllegalArgumentException notConvertible) {
+            rows = null;
+        }
+        if (rows == null) {
+            throw new UnknownKeysException(ClearCause.UNKNOWN_KEY);
+        }
+        return rows;
+    }
+
+    /** Returns the columns that the table's other readers will ask for, so that one select serves them all. */
+    private Stream<String> keyColumnsIn(MappedTable table) {
+        return Stream.concat(
+                table.rowKey().stream(),
+                cache.mapping().graph().dependenciesOn(table.name()).stream()
+                        .flatMap(each -> Stream.ofNullable(each.keys()))
+                        .flatMap(keys -> keys.columns().stream()));
+    }
+}

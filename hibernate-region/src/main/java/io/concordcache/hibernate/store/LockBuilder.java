@@ -1,0 +1,56 @@
+package io.concordcache.hibernate.store;
+
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.core.PrefixLock;
+import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.WriteCheck;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Builds one soft lock command for a store's feature level. */
+public final class LockBuilder {
+    private final boolean hasPrefixLocks;
+    private final Set<Slot> slots = new LinkedHashSet<>();
+    private final Set<Long> caches = new LinkedHashSet<>();
+    private final List<PrefixLock> prefixes = new ArrayList<>();
+
+    public LockBuilder(boolean hasPrefixLocks) {
+        this.hasPrefixLocks = hasPrefixLocks;
+    }
+
+    public void addKey(Slot slot) {
+        slots.add(slot);
+    }
+
+    void addCache(long cacheId) {
+        caches.add(cacheId);
+    }
+
+    public void addRole(long cacheId, RoleHandle role, RoleLock lock) {
+        if (!hasPrefixLocks || (lock.isAll() && role.isAlone())) {
+            caches.add(cacheId);
+            return;
+        }
+        prefixes.add(new PrefixLock(cacheId, role.prefix(), lock.since(), List.copyOf(lock.ids())));
+        if (lock.isAll()) {
+            slots.add(new Slot(cacheId, role.marker()));
+        }
+    }
+
+    boolean isEmpty() {
+        return slots.isEmpty() && caches.isEmpty() && prefixes.isEmpty();
+    }
+
+    public Command.SoftLock build(LockId id, long timeoutMillis, List<WriteCheck> checks) {
+        return new Command.SoftLock(
+                id,
+                timeoutMillis,
+                slots.stream().filter(slot -> !caches.contains(slot.cacheId())).toList(),
+                List.copyOf(caches),
+                prefixes,
+                checks);
+    }
+}

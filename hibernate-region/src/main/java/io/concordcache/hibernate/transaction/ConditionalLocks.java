@@ -1,0 +1,55 @@
+package io.concordcache.hibernate.transaction;
+
+import io.concordcache.hibernate.store.RoleHandle;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The locks that a transaction needs only if another has changed rows since it read them. Confined to the session's thread. */
+final class ConditionalLocks {
+    /** Bounds the size of the command. */
+    private static final int MAX_CHECKS = 1_000;
+
+    private final Map<ConflictCheck, List<Runnable>> byCheck = new LinkedHashMap<>();
+    private final Map<RoleHandle, Long> atRiskSince = new HashMap<>();
+
+    /** Returns false if there are too many. */
+    boolean add(List<ConflictCheck> checks, RoleHandle role, long since, Runnable locking) {
+        if (byCheck.size() + checks.size() > MAX_CHECKS) {
+            return false;
+        }
+        checks.forEach(check ->
+                byCheck.computeIfAbsent(check, first -> new ArrayList<>()).add(locking));
+        atRiskSince.merge(role, since, Math::min);
+        return true;
+    }
+
+    List<ConflictCheck> checks() {
+        return List.copyOf(byCheck.keySet());
+    }
+
+    boolean isEmpty() {
+        return byCheck.isEmpty();
+    }
+
+    /** Returns the timestamp from which the role's entries may yet be locked, or {@link Long#MAX_VALUE}. */
+    long atRiskSince(RoleHandle role) {
+        return atRiskSince.getOrDefault(role, Long.MAX_VALUE);
+    }
+
+    /** Requests the locks of the failed checks, and forgets all. */
+    void resolve(List<ConflictCheck> failed) {
+        List<Runnable> needed = failed.stream()
+                .flatMap(check -> byCheck.getOrDefault(check, List.of()).stream())
+                .toList();
+        clear();
+        needed.forEach(Runnable::run);
+    }
+
+    void clear() {
+        byCheck.clear();
+        atRiskSince.clear();
+    }
+}
