@@ -28,8 +28,11 @@ public final class Databases {
     }
 
     public SessionFactory open(Map<String, ?> settings, Class<?>... entities) {
-        StandardServiceRegistryBuilder registry = new StandardServiceRegistryBuilder()
-                .applySetting("hibernate.connection.url", url)
+        return open(new StandardServiceRegistryBuilder(), settings, entities);
+    }
+
+    SessionFactory open(StandardServiceRegistryBuilder registry, Map<String, ?> settings, Class<?>... entities) {
+        registry.applySetting("hibernate.connection.url", url)
                 .applySetting("hibernate.hbm2ddl.auto", "update")
                 .applySetting("hibernate.cache.use_query_cache", "true")
                 .applySetting("hibernate.cache.use_second_level_cache", "true")

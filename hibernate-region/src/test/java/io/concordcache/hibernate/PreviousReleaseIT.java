@@ -10,7 +10,7 @@ import java.io.File;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -58,15 +58,8 @@ class PreviousReleaseIT {
 
     /** @param version empty for the previous release */
     private static String classPathOf(String version) throws Exception {
-        Process build = new ProcessBuilder("../faults/previous", version)
-                .redirectErrorStream(true)
-                .start();
-        List<String> output = build.inputReader().lines().toList();
-        assertThat(build.waitFor()).as("%s", output).isZero();
-        String release = output.get(output.size() - 1);
         return Stream.concat(
-                        Stream.of("hibernate-region", "raft-backend", "client", "core")
-                                .map(module -> release + "/api/concord-" + module + ".jar"),
+                        PreviousRelease.jars(version).stream().map(Path::toString),
                         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                                 .filter(entry -> !entry.matches(".*/(classes|concord-[^/]*\\.jar)")))
                 .collect(Collectors.joining(File.pathSeparator));

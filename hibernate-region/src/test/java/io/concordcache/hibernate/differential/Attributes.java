@@ -2,6 +2,7 @@ package io.concordcache.hibernate.differential;
 
 import jakarta.persistence.Entity;
 import jakarta.persistence.ManyToMany;
+import jakarta.persistence.MapsId;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OneToOne;
 import jakarta.persistence.OrderBy;
@@ -57,7 +58,9 @@ final class Attributes {
 
     static List<Field> writableFields(Class<?> type) {
         return fields(type).stream()
-                .filter(field -> !MANAGED.contains(field.getName()) && !isInverse(field))
+                .filter(field -> !MANAGED.contains(field.getName())
+                        && !isInverse(field)
+                        && !field.isAnnotationPresent(MapsId.class))
                 .toList();
     }
 
@@ -124,7 +127,10 @@ final class Attributes {
             ZonedDateTime time = ZonedDateTime.of(2024, 1, 1 + number, 12, 0, 0, 0, ZoneId.of("Pacific/Marquesas"));
             return type == ConversionEntities.Meeting.class ? time : GregorianCalendar.from(time);
         }
-        if (type == AttributeEntities.Seat.class) {
+        if (type == InterleavingEntities.Verse.class) {
+            return new InterleavingEntities.VerseId(number / 2, number % 2);
+        }
+        if (type == AttributeEntities.Seat.class || InterleavingEntities.CompositeRow.class.isAssignableFrom(type)) {
             return new AttributeEntities.SeatId(number / 2, number % 2);
         }
         return (long) number;
@@ -137,6 +143,8 @@ final class Attributes {
         for (Field field : fields(step.type())) {
             if (field.getName().equals("id")) {
                 field.set(entity, step.key());
+            } else if (field.isAnnotationPresent(MapsId.class)) {
+                field.set(entity, value(field.getType(), step.id() / 2, finder));
             } else if (writable.contains(field) && !isPlural(field)) {
                 change(entity, field, step.value(), finder);
             }

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.QuietHibernate;
 import io.concordcache.raft.store.CacheStore;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -10,22 +11,20 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
-import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.hibernate.SessionFactory;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** With the cache, an application gets the same answers and stores the same rows as without it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(QuietHibernate.class)
 abstract class DifferentialContract {
-    /** Hibernate logs each constraint violation. */
-    private static final java.util.logging.Logger HIBERNATE = java.util.logging.Logger.getLogger("org.hibernate");
-
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private List<? extends CacheStore> stores;
 
@@ -56,9 +55,6 @@ abstract class DifferentialContract {
 
     @BeforeAll
     void start() throws Exception {
-        Level level = HIBERNATE.getLevel();
-        closeLater(() -> HIBERNATE.setLevel(level));
-        HIBERNATE.setLevel(Level.OFF);
         stores = startStores();
     }
 

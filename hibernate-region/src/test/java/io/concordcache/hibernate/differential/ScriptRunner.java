@@ -3,7 +3,9 @@ package io.concordcache.hibernate.differential;
 import io.concordcache.hibernate.Stateless;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.hibernate.CacheMode;
@@ -32,7 +34,10 @@ final class ScriptRunner {
     private final SessionFactory factory;
     private final SharedSessionContract session;
 
-    private ScriptRunner(SessionFactory factory, SharedSessionContract session) {
+    /** The entities that the user of a stateless session has kept, by type and id. */
+    private final Map<List<Object>, Object> kept = new HashMap<>();
+
+    ScriptRunner(SessionFactory factory, SharedSessionContract session) {
         this.factory = factory;
         this.session = session;
     }
@@ -77,7 +82,21 @@ final class ScriptRunner {
         return results;
     }
 
-    private Object apply(Step step) throws ReflectiveOperationException {
+    /** Finds the step's entity. Later steps use that instance, in a stateless session too. */
+    Object keep(Step step) {
+        Object entity = find(rootType(step), step.key());
+        kept.put(List.of(rootType(step), step.key()), entity);
+        return entity;
+    }
+
+    void clear() {
+        kept.clear();
+        if (session instanceof Session stateful) {
+            stateful.clear();
+        }
+    }
+
+    Object apply(Step step) throws ReflectiveOperationException {
         if (OMITTED.contains(step.operation().name())) {
             return null;
         }
@@ -178,9 +197,11 @@ final class ScriptRunner {
     }
 
     private Object find(Class<?> type, Object id) {
-        return session instanceof Session stateful
-                ? stateful.find(type, id)
-                : Stateless.get((StatelessSession) session, type, id);
+        if (session instanceof Session stateful) {
+            return stateful.find(type, id);
+        }
+        Object entity = kept.get(List.of(type, id));
+        return entity != null ? entity : Stateless.get((StatelessSession) session, type, id);
     }
 
     private Object findByNaturalId(Step step) {

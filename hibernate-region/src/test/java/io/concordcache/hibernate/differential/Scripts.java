@@ -15,26 +15,29 @@ final class Scripts {
 
     /** Inserts a row for each id, and then links the rows, so that most collections have several elements. */
     static List<Script> populate(Model model, Random random) {
+        return populate(model.entities(), random).stream()
+                .map(steps -> Script.of(model, steps))
+                .toList();
+    }
+
+    /** Returns the steps of each of those transactions. */
+    static List<List<Step>> populate(List<Class<?>> entities, Random random) {
         List<Step> inserts = new ArrayList<>();
-        List<Script> scripts = new ArrayList<>();
-        List<Class<?>> types = new ArrayList<>(
-                model.entities().stream().filter(Attributes::isWritable).toList());
+        List<List<Step>> scripts = new ArrayList<>();
+        List<Class<?>> types =
+                new ArrayList<>(entities.stream().filter(Attributes::isWritable).toList());
         for (int id = 0; id < Step.IDS; id++) {
             for (Class<?> type : types) {
                 inserts.add(new Step(Operation.INSERT, type, id, Attributes.amount(type), id + 1));
                 for (Field field : Attributes.writableFields(type)) {
                     if (Attributes.isJoinable(field)) {
-                        scripts.add(Script.of(model, link(type, id, field, random)));
+                        scripts.add(link(type, id, field, random));
                     }
                 }
             }
             Collections.rotate(types, 1); // in a hierarchy, the first type takes the id
         }
-        scripts.addAll(
-                0,
-                inserts.stream()
-                        .map(insert -> Script.of(model, List.of(insert)))
-                        .toList());
+        scripts.addAll(0, inserts.stream().map(List::of).toList());
         return scripts;
     }
 

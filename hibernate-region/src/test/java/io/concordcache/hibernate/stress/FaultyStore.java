@@ -68,7 +68,9 @@ final class FaultyStore implements InvocationHandler {
             return InvocationHandler.invokeDefault(proxy, method, arguments);
         }
         if (canary == Canary.NO_LOCK && arguments != null && arguments[0] instanceof Command.SoftLock lock) {
-            return ((CacheStore) target).execute(new Command.SoftLock(lock.id(), 0, lock.slots(), lock.caches()));
+            return ((CacheStore) target)
+                    .execute(new Command.SoftLock(
+                            lock.id(), 0, lock.slots(), lock.caches(), lock.prefixes(), lock.checks()));
         }
         if (!FAIL.contains(method.getName()) || ThreadLocalRandom.current().nextInt(1000) >= failing) {
             Object result = call(method, arguments);

@@ -1,0 +1,110 @@
+package io.concordcache.hibernate;
+
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.CacheStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import org.hibernate.SessionFactory;
+
+/** The store and the releases of two application nodes, numbered 0 and 1. */
+public final class Deployment implements AutoCloseable {
+    /** The highest feature level of release 0.4.0. */
+    private static final int PREVIOUS_LEVEL = 3;
+
+    public enum Layout {
+        SINGLE_NODE,
+        CLIENTS,
+        /** Node 1 runs the previous release. */
+        MIXED_RELEASES,
+        /** The same before the upgrade of the servers is finalized. */
+        MIXED_RELEASES_AT_LEVEL_3;
+
+        public boolean isMixed() {
+            return this == MIXED_RELEASES || this == MIXED_RELEASES_AT_LEVEL_3;
+        }
+    }
+
+    private final List<CacheStore> stores = new ArrayList<>();
+    private final UnaryOperator<CacheStore> wrapper;
+
+    /** Null on a single node. */
+    private final LocalCluster cluster;
+
+    /** Null unless the releases are mixed. */
+    private final PreviousRelease previous;
+
+    public Deployment(Layout layout) throws IOException, InterruptedException {
+        this(layout, UnaryOperator.identity());
+    }
+
+    /** @param wrapper wraps the stores of this release */
+    public Deployment(Layout layout, UnaryOperator<CacheStore> wrapper) throws IOException, InterruptedException {
+        this.wrapper = wrapper;
+        int level = layout == Layout.MIXED_RELEASES_AT_LEVEL_3 ? PREVIOUS_LEVEL : FeatureLevel.LATEST;
+        previous = layout.isMixed() ? new PreviousRelease() : null;
+        if (layout == Layout.SINGLE_NODE) {
+            cluster = null;
+            stores.add(MemberStore.start(MemberSettings.memory()));
+        } else {
+            cluster = LocalCluster.start(LocalCluster.freeMembers("m1"), settings -> atLevel(settings, level));
+            for (int node = 0; node < (previous == null ? 2 : 1); node++) {
+                stores.add(ClientStore.connect(ClientSettings.of("concord", cluster.members())));
+            }
+        }
+        await().until(() -> stores.stream().allMatch(store -> store.shardState().level() == level));
+    }
+
+    private static MemberSettings atLevel(MemberSettings base, int level) {
+        return new MemberSettings(
+                base.clusterName(),
+                base.durability(),
+                base.directory(),
+                base.listen(),
+                base.cluster(),
+                base.readLease(),
+                base.linkCompression(),
+                base.security(),
+                base.operationTimeout(),
+                base.snapshots(),
+                base.limits(),
+                level);
+    }
+
+    /** Opens the session factories of both nodes, with regions of their own, and creates the tables. */
+    public List<SessionFactory> open(Map<String, ?> settings, Class<?>... entities) {
+        String prefix = UUID.randomUUID().toString();
+        List<SessionFactory> nodes = new ArrayList<>();
+        for (int node = 0; node < 2; node++) {
+            Map<String, Object> own = new HashMap<>(settings);
+            own.put("hibernate.cache.region_prefix", prefix);
+            own.put("hibernate.hbm2ddl.auto", node == 0 ? "create-only" : "none");
+            if (node == 1 && previous != null) {
+                nodes.add(previous.open(cluster, own, entities));
+            } else {
+                own.put("hibernate.cache.concord.store", wrapper.apply(stores.get(node % stores.size())));
+                nodes.add(new Databases().open(own, entities));
+            }
+        }
+        return nodes;
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (previous;
+                cluster) {
+            stores.forEach(CacheStore::close);
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package io.concordcache.hibernate.differential;
+
+import io.concordcache.hibernate.Databases;
+import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.differential.Step.Operation;
+import io.concordcache.hibernate.region.BaseRegion;
+import jakarta.persistence.PersistenceException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.hibernate.Session;
+import org.hibernate.SessionFactory;
+import org.hibernate.SharedSessionContract;
+import org.hibernate.annotations.NaturalIdCache;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+
+/** Two session factories that share a cache, and one without a cache, on one database. */
+final class InterleavedNodes implements AutoCloseable {
+    enum Mode {
+        PLAIN(Connection.TRANSACTION_READ_COMMITTED, Map.of("hibernate.cache.use_query_cache", "false")),
+        QUERY_CACHE(Connection.TRANSACTION_READ_COMMITTED, Map.of()),
+        BATCHES(
+                Connection.TRANSACTION_READ_COMMITTED,
+                Map.of("hibernate.jdbc.batch_size", "10", "hibernate.order_updates", "true")),
+        REPEATABLE_READ(Connection.TRANSACTION_REPEATABLE_READ, Map.of());
+
+        private final int isolation;
+        private final Map<String, String> settings;
+
+        Mode(int isolation, Map<String, String> settings) {
+            this.isolation = isolation;
+            this.settings = settings;
+        }
+    }
+
+    private final Mode mode;
+    private final PausingConnections connections;
+    private final List<SessionFactory> nodes;
+    private final SessionFactory reference;
+    private final OrphanCheck orphans;
+    private final List<Step> reads = new ArrayList<>();
+
+    /** @param url of an empty database */
+    InterleavedNodes(Deployment deployment, String url, InterleavedModel model, Mode mode) {
+        this.mode = mode;
+        connections = new PausingConnections(url, mode.isolation);
+        Class<?>[] entities = model.entities().toArray(Class<?>[]::new);
+        Map<String, Object> settings = new HashMap<>(mode.settings);
+        settings.put("hibernate.connection.url", url);
+        settings.put("hibernate.connection.provider_class", connections);
+        nodes = deployment.open(settings, entities);
+        settings.putAll(Comparison.NO_CACHE);
+        settings.put("hibernate.hbm2ddl.auto", "none");
+        reference = new Databases().open(settings, entities);
+        orphans = reference.fromSession(session -> session.doReturningWork(OrphanCheck::new));
+        for (Class<?> type : entities) {
+            IntStream.range(0, Step.IDS).forEach(id -> addRead(Operation.FIND, type, id, 0));
+            if (type.isAnnotationPresent(NaturalIdCache.class)) {
+                IntStream.range(0, Step.VALUES).forEach(value -> addRead(Operation.FIND_BY_NATURAL_ID, type, 0, value));
+            }
+        }
+        if (mode == Mode.QUERY_CACHE) {
+            model.entities().forEach(type -> addRead(Operation.QUERY_ENTITIES, type, 0, 1));
+        }
+    }
+
+    private void addRead(Operation operation, Class<?> type, int id, int value) {
+        reads.add(new Step(operation, type, id, Attributes.amount(type), value));
+    }
+
+    SessionFactory get(int node) {
+        return nodes.get(node);
+    }
+
+    PausingConnections connections() {
+        return connections;
+    }
+
+    boolean isReadCommitted() {
+        return mode.isolation == Connection.TRANSACTION_READ_COMMITTED;
+    }
+
+    void truncate() {
+        reference.getSchemaManager().truncateMappedObjects();
+        nodes.forEach(node -> node.getCache().evictAllRegions());
+    }
+
+    /** Sends the loads that this release has queued, so that a run does not depend on their timer. */
+    void sendLoads() {
+        for (SessionFactory node : nodes) {
+            var cache = node.unwrap(SessionFactoryImplementor.class).getCache();
+            if (cache.getRegion(cache.getCacheRegionNames().iterator().next()) instanceof BaseRegion region) {
+                region.context().store().loads().flush();
+            }
+        }
+    }
+
+    boolean hasOrphans() {
+        return reference.fromSession(session -> session.doReturningWork(orphans::findsAny));
+    }
+
+    boolean hasOrphans(Connection connection) throws SQLException {
+        return orphans.findsAny(connection);
+    }
+
+    Map<Step, String> readUncached() {
+        return read(reference);
+    }
+
+    /** Reads in the transaction of another session. */
+    Map<Step, String> readUncached(Connection connection) {
+        try (Session session = reference.withOptions().connection(connection).openSession()) {
+            return read(session);
+        }
+    }
+
+    Map<Step, String> read(SessionFactory factory) {
+        try (Session session = factory.openSession()) {
+            session.beginTransaction();
+            Map<Step, String> answers = read(session);
+            if (session.getTransaction().getRollbackOnly()) {
+                session.getTransaction().rollback();
+            } else {
+                session.getTransaction().commit();
+            }
+            return answers;
+        }
+    }
+
+    /** Prints each row with its associations. */
+    Map<Step, String> read(SharedSessionContract session) {
+        ScriptRunner runner = new ScriptRunner(session.getFactory(), session);
+        Map<Step, String> answers = new LinkedHashMap<>();
+        for (Step step : reads) {
+            try {
+                answers.put(step, Attributes.print(runner.apply(step), session instanceof Session ? 1 : 0));
+            } catch (PersistenceException e) {
+                answers.put(step, ScriptRunner.FAILED + e.getClass().getSimpleName());
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalArgumentException(e);
+            }
+            runner.clear();
+        }
+        return answers;
+    }
+
+    @Override
+    public void close() throws SQLException {
+        nodes.forEach(SessionFactory::close);
+        reference.close();
+        connections.close();
+    }
+}

@@ -1,0 +1,46 @@
+package io.concordcache.hibernate.differential;
+
+import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.Deployment.Layout;
+import io.concordcache.hibernate.QuietHibernate;
+import io.concordcache.hibernate.differential.InterleavedNodes.Mode;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Interleaved transactions leave nothing stale in the cache. {@link InterleavedIT} has all mappings and more seeds. */
+@Tag("slow")
+@ExtendWith(QuietHibernate.class)
+class InterleavedTest {
+    private static final int ROUNDS = 5;
+
+    @ParameterizedTest
+    @CsvSource({
+        "UNVERSIONED, PLAIN",
+        "UNVERSIONED, REPEATABLE_READ",
+        "DYNAMIC_UPDATE, QUERY_CACHE",
+        "COMPOSITE_KEYS, BATCHES",
+        "NESTED_CASCADES, PLAIN",
+        "INVERSE_BAGS, BATCHES",
+        "HIDDEN_ELEMENTS, PLAIN",
+        "JOIN_COLUMN, PLAIN"
+    })
+    void onASingleNode(InterleavedModel model, Mode mode) throws Exception {
+        try (Deployment deployment = new Deployment(Layout.SINGLE_NODE)) {
+            Interleavings.assertNoDifference(deployment, Interleavings.h2(), model, mode, ROUNDS);
+        }
+    }
+
+    @Test
+    @Tag("one-version")
+    void onClients() throws Exception {
+        try (Deployment deployment = new Deployment(Layout.CLIENTS)) {
+            for (InterleavedModel model : List.of(InterleavedModel.UNVERSIONED, InterleavedModel.TWO_OWNING_SIDES)) {
+                Interleavings.assertNoDifference(deployment, Interleavings.h2(), model, Mode.BATCHES, ROUNDS);
+            }
+        }
+    }
+}

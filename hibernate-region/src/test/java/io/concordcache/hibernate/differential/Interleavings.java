@@ -1,0 +1,68 @@
+package io.concordcache.hibernate.differential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.differential.InterleavedNodes.Mode;
+import io.concordcache.hibernate.differential.ScheduleRunner.Finding;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.UUID;
+
+/** Searches seeded schedules of interleaved transactions for a wrong answer. */
+final class Interleavings {
+    private Interleavings() {}
+
+    static String h2() {
+        return "jdbc:h2:mem:" + UUID.randomUUID() + ";QUERY_CACHE_SIZE=64";
+    }
+
+    /** Each mode takes other seeds. */
+    static void assertNoDifference(Deployment deployment, String url, InterleavedModel model, Mode mode, int rounds)
+            throws SQLException {
+        long firstSeed = Long.getLong("interleaved.first", mode.name().hashCode() & 0xfffff);
+        try (InterleavedNodes nodes = new InterleavedNodes(deployment, url, model, mode)) {
+            assertThat(findDifference(nodes, model, firstSeed, Integer.getInteger("interleaved.rounds", rounds)))
+                    .as("%s", mode)
+                    .isEmpty();
+            for (int node = 0; node < 2; node++) {
+                assertThat(nodes.get(node).getStatistics().getSecondLevelCacheHitCount())
+                        .as("hits of %s on node %d", model, node)
+                        .isPositive();
+            }
+        }
+    }
+
+    /** Runs one round for each seed, and describes the first difference by the fewest events that show it. */
+    static Optional<String> findDifference(
+            InterleavedNodes nodes, InterleavedModel model, long firstSeed, long rounds) {
+        for (long seed = firstSeed; seed < firstSeed + rounds; seed++) {
+            Random random = new Random(
+                    new SplittableRandom(seed).nextLong() ^ model.name().hashCode());
+            Optional<Finding> found = ScheduleRunner.run(nodes, Episode.round(model, random));
+            if (found.isPresent()) {
+                return Optional.of(model + ", seed " + seed + ":\n" + shrink(nodes, found.get()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Removes ever shorter runs of events while a difference remains. */
+    private static Finding shrink(InterleavedNodes nodes, Finding found) {
+        Finding least = found;
+        for (int length = found.events().size() / 2; length > 0; length /= 2) {
+            for (int end = least.events().size() - 1;
+                    end >= length;
+                    end = Math.min(end - length, least.events().size())) {
+                List<Event> fewer = new ArrayList<>(least.events());
+                fewer.subList(end - length, end).clear();
+                least = ScheduleRunner.run(nodes, fewer).orElse(least);
+            }
+        }
+        return least.equals(found) ? least : shrink(nodes, least);
+    }
+}

@@ -1,0 +1,217 @@
+package io.concordcache.hibernate.differential;
+
+import io.concordcache.hibernate.differential.Event.Action;
+import io.concordcache.hibernate.differential.PausingConnections.Point;
+import io.concordcache.hibernate.differential.Step.Operation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.hibernate.Session;
+import org.hibernate.SessionFactory;
+import org.hibernate.SharedSessionContract;
+
+/** Runs one schedule up to its first wrong answer. Only one thread runs at a time. */
+final class ScheduleRunner {
+    private final InterleavedNodes nodes;
+    private final Map<Integer, OpenSession> sessions = new HashMap<>();
+
+    /** What a reader must see; null after a commit. */
+    private Map<Step, String> committed;
+
+    private String difference;
+    private boolean hasEnded;
+
+    private record OpenSession(SharedSessionContract session, ScriptRunner steps, List<Event.Defer> deferred) {}
+
+    record Finding(List<Event> events, String difference) {
+        @Override
+        public String toString() {
+            return events.stream().map(each -> "  " + each + "\n").collect(Collectors.joining()) + "  " + difference;
+        }
+    }
+
+    private ScheduleRunner(InterleavedNodes nodes) {
+        this.nodes = nodes;
+    }
+
+    /** Starts from empty tables. */
+    static Optional<Finding> run(InterleavedNodes nodes, List<Event> events) {
+        nodes.truncate();
+        ScheduleRunner runner = new ScheduleRunner(nodes);
+        int count = 0;
+        try {
+            while (count < events.size() && !runner.hasEnded) {
+                runner.apply(events.get(count++));
+            }
+        } finally {
+            List.copyOf(runner.sessions.keySet()).forEach(runner::close);
+        }
+        List<Event> applied = events.subList(0, count);
+        return Optional.ofNullable(runner.difference).map(found -> new Finding(applied, found));
+    }
+
+    private void apply(Event event) {
+        if (!hasEnded) {
+            nodes.sendLoads();
+            event.applyTo(this);
+        }
+    }
+
+    void open(Event.Open event) {
+        close(event.session());
+        SessionFactory factory = nodes.get(event.node());
+        SharedSessionContract session = event.isStateless() ? factory.openStatelessSession() : factory.openSession();
+        session.beginTransaction();
+        sessions.put(event.session(), new OpenSession(session, new ScriptRunner(factory, session), new ArrayList<>()));
+    }
+
+    private void close(int number) {
+        OpenSession open = sessions.remove(number);
+        if (open != null) {
+            try (SharedSessionContract session = open.session) {
+                if (session.getTransaction().isActive()) {
+                    session.getTransaction().rollback();
+                }
+            }
+        }
+    }
+
+    void defer(Event.Defer event) {
+        if (sessions.containsKey(event.session())) {
+            sessions.get(event.session()).deferred.add(event);
+        }
+    }
+
+    /** A session that fails, for example on a constraint or a row lock, rolls back. */
+    void call(Event.Call call) {
+        OpenSession open = sessions.get(call.session());
+        if (open == null) {
+            return;
+        }
+        try {
+            nodes.connections().observe(point -> pause(open, point), () -> perform(open, call));
+            if (call.action() == Action.COMMIT || call.action() == Action.ROLLBACK) {
+                close(call.session());
+            }
+        } catch (RuntimeException | AssertionError e) {
+            Throwable cause =
+                    Stream.iterate(e, Objects::nonNull, Throwable::getCause).reduce(e, (outer, inner) -> inner);
+            if (isThrownByConcord(cause)) {
+                report(call + " throws " + cause + " at "
+                        + Stream.of(cause.getStackTrace()).limit(5).toList());
+            }
+            close(call.session());
+        }
+    }
+
+    private static boolean isThrownByConcord(Throwable cause) {
+        return Stream.of(cause.getStackTrace())
+                .map(StackTraceElement::getClassName)
+                .filter(name -> name.startsWith("org.hibernate.") || name.startsWith("io.concordcache."))
+                .limit(1)
+                .anyMatch(name ->
+                        name.startsWith("io.concordcache.") && !name.equals(PausingConnections.class.getName()));
+    }
+
+    private void perform(OpenSession open, Event.Call call) {
+        switch (call.action()) {
+            case LOAD -> open.steps.keep(call.step());
+            case LOAD_WITH_ASSOCIATIONS ->
+                Attributes.print(open.steps.keep(call.step()), open.session instanceof Session ? 1 : 0);
+            case WRITE -> write(open.steps, call.step());
+            case FLUSH -> flush(open);
+            case READ_ALL -> {
+                flush(open);
+                open.steps.clear();
+                readInTransaction(open.session, "S" + call.session());
+            }
+            case COMMIT_AND_CONTINUE -> {
+                open.session.getTransaction().commit();
+                open.session.beginTransaction();
+            }
+            case COMMIT -> open.session.getTransaction().commit();
+            case ROLLBACK -> open.session.getTransaction().rollback();
+        }
+    }
+
+    private static void write(ScriptRunner steps, Step step) {
+        try {
+            if (step.operation() == Operation.INSERT || steps.keep(step) != null) {
+                steps.apply(step);
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException(e);
+        }
+    }
+
+    private static void flush(OpenSession open) {
+        if (open.session instanceof Session stateful) {
+            stateful.flush();
+        }
+    }
+
+    /** Runs the events that are due on another thread, so that they share no thread-local state with the paused session. */
+    private void pause(OpenSession open, Point point) {
+        if (point == Point.AFTER_COMMIT) {
+            committed = null;
+            hasEnded |= nodes.hasOrphans();
+        }
+        List<Event.Defer> due = open.deferred.stream()
+                .filter(each -> each.point() == point && each.skips() == 0)
+                .toList();
+        open.deferred.removeAll(due);
+        open.deferred.replaceAll(each -> each.point() == point ? each.skipped() : each);
+        if (!due.isEmpty()) {
+            CompletableFuture.runAsync(() -> due.forEach(each -> apply(each.event())), task -> new Thread(task).start())
+                    .exceptionally(failure -> {
+                        report("a deferred event throws " + failure);
+                        return null;
+                    })
+                    .join();
+        }
+    }
+
+    /** With a snapshot, the cache may be newer than the database. A stateless session may have a batch that it has not sent. */
+    private void readInTransaction(SharedSessionContract session, String reader) {
+        Map<Step, String> actual = nodes.read(session);
+        if (nodes.isReadCommitted() && session instanceof Session && !session.doReturningWork(nodes::hasOrphans)) {
+            compare(reader, session.doReturningWork(nodes::readUncached), actual);
+        }
+    }
+
+    /** The second pass waits for the entries that the first has loaded, and checks them. */
+    void readAll(int node) {
+        if (committed == null) {
+            committed = nodes.readUncached();
+        }
+        for (int pass = 1; pass <= 2; pass++) {
+            compare("pass " + pass + " of node " + node, committed, nodes.read(nodes.get(node)));
+        }
+    }
+
+    void evictAll(int node) {
+        nodes.get(node).getCache().evictAllRegions();
+    }
+
+    private void compare(String reader, Map<Step, String> expected, Map<Step, String> actual) {
+        expected.forEach((step, answer) -> {
+            if (!answer.equals(actual.get(step))) {
+                report(reader + ", " + step + "\n  without a cache: " + answer + "\n  with the cache:  "
+                        + actual.get(step));
+            }
+        });
+    }
+
+    private void report(String found) {
+        if (!hasEnded) {
+            difference = found;
+            hasEnded = true;
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.concordcache.hibernate.stress;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.Deployment.Layout;
+import io.concordcache.hibernate.PostgresqlServer;
+import io.concordcache.hibernate.QuietHibernate;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Concurrent moves, edits and deletes of unversioned children on PostgreSQL leave no stale collection. */
+@Tag("system")
+@ExtendWith(QuietHibernate.class)
+class MoveStressIT {
+    private static final int ROUNDS = Integer.getInteger("stress.rounds", 100);
+
+    private static PostgresqlServer server;
+
+    private final long seed = Long.getLong("stress.seed", System.nanoTime());
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        server = new PostgresqlServer(directory);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        server.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CLIENTS", "MIXED_RELEASES"})
+    void noCollectionIsStale(Layout layout) throws Exception {
+        try (Deployment deployment = new Deployment(layout);
+                MoveWorkload workload = new MoveWorkload(deployment, server.createDatabase())) {
+            assertThat(workload.findStaleCollection(seed, ROUNDS)).isEmpty();
+
+            System.out.println(layout + ": " + workload.commits() + " commits, " + workload.checkedHits()
+                    + " cached collections compared");
+            assertThat(workload.commits()).isGreaterThan(ROUNDS * MoveWorkload.WRITERS / 2);
+            assertThat(workload.checkedHits()).isPositive();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SINGLE_NODE", "MIXED_RELEASES_AT_LEVEL_3"})
+    @Tag("long")
+    void noCollectionIsStaleInTheOtherLayouts(Layout layout) throws Exception {
+        noCollectionIsStale(layout);
+    }
+}
