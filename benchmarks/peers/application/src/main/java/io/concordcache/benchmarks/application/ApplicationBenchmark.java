@@ -35,7 +35,8 @@ import picocli.CommandLine.Option;
         footer = {
             "  benchmarks/run --application --smoke",
             "  benchmarks/run --application --columns none,client --phases warm,cold",
-            "  benchmarks/run --page application     also updates the documentation"
+            "  benchmarks/run --application --ordinary   counts the SQL of an ordinary model",
+            "  benchmarks/run --page application         also updates the documentation"
         })
 public final class ApplicationBenchmark implements Callable<Integer> {
     /** In the order in which they run: {@code COLD} empties the caches, and {@code RESTART} discards compiled code. */
