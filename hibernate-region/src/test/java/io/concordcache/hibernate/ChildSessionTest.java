@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Tests sessions that share another session's connection and transaction, and are not notified before the commit. */
 class ChildSessionTest {
     private final Databases database = new Databases();
-    private final LocalStore store = new LocalStore(System::currentTimeMillis);
+    private final LocalStore store = Stores.local(System::currentTimeMillis);
     private final List<String> committedWhenLocked = new ArrayList<>();
     private SessionFactory a;
     private SessionFactory b;

@@ -63,7 +63,7 @@ class EncodingsTest {
 
     @BeforeAll
     static void open() {
-        LocalStore store = new LocalStore(System::currentTimeMillis);
+        LocalStore store = Stores.local(System::currentTimeMillis);
         factory = new Databases()
                 .open(
                         Map.of(

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Tests two-phase JTA transactions alongside an application with resource-local transactions. */
 class JtaTest {
     private final Databases database = new Databases();
-    private final LocalStore store = new LocalStore(System::currentTimeMillis);
+    private final LocalStore store = Stores.local(System::currentTimeMillis);
     private final TransactionManager manager = Jta.manager();
     private SessionFactory a;
     private SessionFactory b;

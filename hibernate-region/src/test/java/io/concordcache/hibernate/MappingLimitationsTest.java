@@ -3,7 +3,6 @@ package io.concordcache.hibernate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.hibernate.annotations.CacheConcurrencyStrategy.READ_WRITE;
 
-import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.log.LogLines;
 import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.Column;
@@ -203,7 +202,7 @@ class MappingLimitationsTest {
     }
 
     private final Map<String, ?> cached =
-            Map.of("hibernate.cache.concord.store", new LocalStore(System::currentTimeMillis));
+            Map.of("hibernate.cache.concord.store", Stores.local(System::currentTimeMillis));
 
     private static List<String> answers(Map<String, ?> settings, Class<?>... types)
             throws ReflectiveOperationException {
@@ -236,7 +235,7 @@ class MappingLimitationsTest {
 
     /** Persists a new instance of the first type, and reads it repeatedly. */
     static void assertSameAnswers(Class<?>... types) throws ReflectiveOperationException {
-        assertThat(answers(Map.of("hibernate.cache.concord.store", new LocalStore(System::currentTimeMillis)), types))
+        assertThat(answers(Map.of("hibernate.cache.concord.store", Stores.local(System::currentTimeMillis)), types))
                 .isEqualTo(answers(
                         Map.of(
                                 "hibernate.cache.use_second_level_cache",
@@ -295,7 +294,7 @@ class MappingLimitationsTest {
 
             assertThat(String.join("\n", log.all()))
                     .contains(
-                            "identifier of " + Document.class.getName(),
+                            Document.class.getName() + ": each change",
                             "Document.body",
                             "Document.approval",
                             "Series.points");

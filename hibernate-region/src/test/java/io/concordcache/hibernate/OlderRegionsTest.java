@@ -98,7 +98,7 @@ class OlderRegionsTest {
 
     @Test
     void entriesAreReadOrReplacedUnderTheirKeys() throws IOException {
-        try (LocalStore store = new LocalStore(System::currentTimeMillis);
+        try (LocalStore store = Stores.local(System::currentTimeMillis);
                 SessionFactory factory = open(store)) {
             List<GoldenEntry> golden = golden(store);
             for (GoldenEntry entry : golden) {

@@ -17,7 +17,6 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.SmallStores;
 import io.concordcache.raft.store.CacheProperty;
@@ -81,7 +80,7 @@ class RegionConfigurationTest {
 
     private SessionFactory open(String query, Map<String, ?> properties) {
         if (store == null) {
-            store = new LocalStore(System::currentTimeMillis);
+            store = Stores.local(System::currentTimeMillis);
             opened.push(store);
         }
         Map<String, Object> all = new HashMap<>(properties);
@@ -173,7 +172,7 @@ class RegionConfigurationTest {
 
     @Test
     void anUpgradeDropsNoEntry() {
-        store = new LocalStore(System::currentTimeMillis);
+        store = Stores.local(System::currentTimeMillis);
         opened.push(store);
         store.execute(new Command.CreateCache(new CacheDefinition(
                 ITEMS,
@@ -194,7 +193,7 @@ class RegionConfigurationTest {
 
     @Test
     void belowFeatureLevel2EachStartWarnsOfAChangedTtl() {
-        store = new LocalStore(System::currentTimeMillis); // stays at level 1
+        store = Stores.local(System::currentTimeMillis); // stays at level 1
         opened.push(store);
         open("", Map.of(REGION + ".time-to-live", "1h"));
         try (LogLines log = new LogLines(BaseRegion.class.getName())) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Tests two applications that share a database and a store. */
 class SecondLevelCacheTest {
     private final Databases database = new Databases();
-    private final LocalStore store = new LocalStore(System::currentTimeMillis);
+    private final LocalStore store = Stores.local(System::currentTimeMillis);
     private SessionFactory a;
     private SessionFactory b;
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cache is active and complete, or startup says so. */
 class StartupChecksTest {
-    private final LocalStore store = new LocalStore(System::currentTimeMillis);
+    private final LocalStore store = Stores.local(System::currentTimeMillis);
 
     @Entity(name = "Offer")
     @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests multi-tenancy with a database per tenant and with a discriminator column. */
 class TenantsTest {
-    private final LocalStore store = new LocalStore(System::currentTimeMillis);
+    private final LocalStore store = Stores.local(System::currentTimeMillis);
     private SessionFactory a;
     private SessionFactory b;
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
-import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
 import java.io.IOException;
@@ -21,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work that changes no cached data succeeds in an outage, and causes no puts or misses. */
 class UnchangedDataTest {
-    private final OutageStore store = new OutageStore(new LocalStore(System::currentTimeMillis));
+    private final OutageStore store = new OutageStore(Stores.local(System::currentTimeMillis));
     private final Databases database = new Databases();
 
     @ParameterizedTest

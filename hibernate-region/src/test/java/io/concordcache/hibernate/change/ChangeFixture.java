@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.SqlChanges;
+import io.concordcache.hibernate.Stores;
 import io.concordcache.raft.local.LocalStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ abstract class ChangeFixture {
     @BeforeEach
     void createDatabase() {
         url = server.createDatabase();
-        store = closeLater(new LocalStore(System::currentTimeMillis));
+        store = closeLater(Stores.local(System::currentTimeMillis));
     }
 
     @AfterEach

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.Stores;
 import io.concordcache.hibernate.compat.GeneratedSelect;
 import io.concordcache.hibernate.compat.Mutation;
 import io.concordcache.hibernate.compat.SelectShape;
@@ -66,7 +67,7 @@ class DifferentialCanaryTest {
     @ParameterizedTest
     @EnumSource
     void theComparisonDetectsAMissingRule(Canary canary) throws ReflectiveOperationException {
-        try (LocalStore store = new LocalStore(System::currentTimeMillis);
+        try (LocalStore store = Stores.local(System::currentTimeMillis);
                 Comparison comparison = new Comparison(
                         canary.model, () -> "jdbc:h2:mem:" + UUID.randomUUID(), List.of(store, store), Map.of())) {
             for (SessionFactory node : comparison.nodes()) {

@@ -1,0 +1,18 @@
+package io.concordcache.hibernate.cost;
+
+import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.store.CacheStore;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow") @Tag("one-version")
+class ClientWriteCostTest extends WriteCostContract {
+ private LocalCluster cluster;
+
+ @Override CacheStore openStore() throws IOException { cluster = LocalCluster.start(1); return ClientStore.connect(ClientSettings.of("concord", cluster.members())); }
+
+ @Override @AfterAll void stop() { super.stop(); cluster.close(); }
+}

@@ -1,0 +1,10 @@
+package io.concordcache.hibernate.cost;
+
+import io.concordcache.hibernate.Stores;
+import io.concordcache.raft.store.CacheStore;
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow")
+class SingleNodeWriteCostTest extends WriteCostContract {
+ @Override CacheStore openStore() { return Stores.local(System::currentTimeMillis); }
+}

@@ -1,0 +1,79 @@
+package io.concordcache.hibernate.cost;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.hibernate.ForwardingStore;
+import io.concordcache.hibernate.Stores;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.store.CacheStore;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs each {@link Write} where the store helps less, and as a canary without its safeguard. */
+@Tag("slow") @Tag("one-version")
+class WriteSafeguardTest {
+    private static final int OWNERS = 2 * Write.values().length;
+
+    private UnaryOperator<Command.SoftLock> sabotage = UnaryOperator.identity();
+
+    @Test
+    void eachPageIsStaleWithoutItsSafeguard() {
+        CacheStore store = new ForwardingStore(Stores.local(System::currentTimeMillis)) {
+            @Override
+            public Outcome execute(Command command) {
+                return super.execute(command instanceof Command.SoftLock lock ? sabotage.apply(lock) : command);
+            }
+        };
+        assertThat(staleAfter(store, Map.of())).containsExactlyElementsOf(Stream.of(Write.values()).filter(each -> each.safeguard != Write.Safeguard.NONE).toList());
+    }
+
+    @Test
+    void noPageIsStaleAtTheFeatureLevelOfThePreviousRelease() {
+        assertThat(staleAfter(Stores.atLevel(System::currentTimeMillis, FeatureLevel.PREFIX_LOCKS - 1), Map.of())).isEmpty();
+    }
+
+    @Test
+    @Tag("preview")
+    void noPageIsStaleWithStructuredEntries() {
+        assertThat(staleAfter(Stores.local(System::currentTimeMillis), Map.of("hibernate.cache.use_structured_entries", "true"))).isEmpty();
+    }
+
+    @Test
+    void noPageIsStaleWithoutConflictChecks() {
+        assertThat(staleAfter(Stores.local(System::currentTimeMillis), Map.of("hibernate.cache.concord.on-unavailable", "outbox"))).isEmpty();
+    }
+
+    private List<Write> staleAfter(CacheStore store, Map<String, ?> settings) {
+        List<Write> stale = new ArrayList<>();
+        try (store; Application app = new Application(store, OWNERS, settings)) {
+            for (Write write : Write.values()) {
+                app.write(session -> write.preparation.accept(session, write.id()));
+                app.show(write.page);
+                app.read(write.id(), 2);
+                sabotage = lock -> withoutSafeguard(write, lock);
+                write.action.accept(app, write.id());
+                if (!app.read(write.id(), 2).equals(app.expected(write.id(), 2))) {
+                    stale.add(write);
+                }
+            }
+        }
+        return stale;
+    }
+
+    private static Command.SoftLock withoutSafeguard(Write write, Command.SoftLock lock) {
+        Write.Safeguard removed = write.safeguard;
+        return new Command.SoftLock(lock.id(), lock.ttlMillis(),
+            lock.slots().stream().filter(slot -> removed != Write.Safeguard.KEYS || !new String(slot.key().unwrap(), StandardCharsets.ISO_8859_1).contains("$" + write.page.role())).toList(),
+            lock.caches(),
+            lock.prefixes().stream().filter(each -> removed != (each.since() == 0 ? Write.Safeguard.ROLES : Write.Safeguard.NEWER_ENTRIES)).toList(),
+            removed == Write.Safeguard.CHECKS ? List.of() : lock.checks());
+    }
+}
