@@ -116,7 +116,8 @@ class ArchitectureTest {
             .whereLayer("read")
             .mayOnlyAccessLayers("compat", "mapping", "codec", "store", "transaction", "region")
             .whereLayer("statement")
-            .mayOnlyAccessLayers("compat", "mapping", "database", "codec", "store", "transaction", "region", "access")
+            .mayOnlyAccessLayers(
+                    "compat", "mapping", "database", "config", "codec", "store", "transaction", "region", "access")
             .whereLayer("event")
             .mayOnlyAccessLayers("compat", "mapping", "transaction", "access");
 

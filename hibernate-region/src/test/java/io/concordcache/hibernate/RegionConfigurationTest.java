@@ -17,6 +17,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.SmallStores;
 import io.concordcache.raft.store.CacheProperty;
@@ -193,7 +194,7 @@ class RegionConfigurationTest {
 
     @Test
     void belowFeatureLevel2EachStartWarnsOfAChangedTtl() {
-        store = Stores.local(System::currentTimeMillis); // stays at level 1
+        store = new LocalStore(System::currentTimeMillis); // stays at level 1
         opened.push(store);
         open("", Map.of(REGION + ".time-to-live", "1h"));
         try (LogLines log = new LogLines(BaseRegion.class.getName())) {

@@ -26,7 +26,7 @@ public final class RowSnapshotListener implements PostLoadEventListener, PostIns
     @Override
     public void onPostLoad(PostLoadEvent event) {
         EntityPersister persister = event.getPersister();
-        if (persister == null || !mapping.get().hasDependents(persister.getRootEntityName())) {
+        if (persister == null || !mapping.get().needsSnapshots(persister.getRootEntityName())) {
             return;
         }
         EventSource session = event.getSession();
@@ -44,7 +44,7 @@ public final class RowSnapshotListener implements PostLoadEventListener, PostIns
     @Override
     public void onPostInsert(PostInsertEvent event) {
         if (SessionInternals.sessionOf(event) instanceof EventSource session
-                && mapping.get().hasDependents(event.getPersister().getRootEntityName())) {
+                && mapping.get().needsSnapshots(event.getPersister().getRootEntityName())) {
             SessionLocks locks = TransactionSync.of(session).locks();
             if (locks.isDeferred()) {
                 locks.rows().recordNewRow(event.getPersister().getRootEntityName(), event.getId());

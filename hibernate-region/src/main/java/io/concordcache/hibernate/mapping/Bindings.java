@@ -194,6 +194,10 @@ final class Bindings {
         return join(Stream.of(collection.getWhere(), collection.getManyToManyWhere(), softDeleteColumn(collection)));
     }
 
+    static boolean isSoftDeletable(PersistentClass entity) {
+        return softDeleteColumn(entity.getRootClass()) != null;
+    }
+
     static String linkRestrictions(Collection collection) {
         return join(Stream.of(collection.getWhere(), softDeleteColumn(collection)));
     }

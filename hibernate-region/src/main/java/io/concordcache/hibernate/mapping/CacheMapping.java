@@ -40,7 +40,7 @@ public final class CacheMapping {
     private final Set<Role> perTenant = new HashSet<>();
     private final Map<String, String> customLoaders = new HashMap<>();
     private final Set<String> joinColumnLists = new HashSet<>();
-    private final Set<String> withDependents = new HashSet<>();
+    private final Set<String> withSnapshots = new HashSet<>();
     private final Map<Role, KeyShape> keyShapes = new HashMap<>();
     private final Map<String, MappedTable> mappedTables;
     private final String querySignature;
@@ -102,7 +102,7 @@ public final class CacheMapping {
                 .keySet()
                 .forEach(role -> Optional.ofNullable(keyShape(metadata, role, factory))
                         .ifPresent(shape -> keyShapes.put(role, shape)));
-        Bindings.roots(metadata).filter(this::hasDependents).forEach(root -> withDependents.add(root.getEntityName()));
+        Bindings.roots(metadata).filter(this::needsSnapshots).forEach(root -> withSnapshots.add(root.getEntityName()));
         tables = metadata.collectTableMappings().stream()
                 .filter(Table::isPhysicalTable)
                 .filter(table -> factory.getSessionFactoryOptions().isQueryCacheEnabled()
@@ -145,15 +145,17 @@ public final class CacheMapping {
         return joinColumnLists.contains(collectionRole);
     }
 
-    private boolean hasDependents(RootClass root) {
-        return Bindings.tables(root)
-                .flatMap(table -> graph.dependenciesOn(Bindings.name(table)).stream())
-                .anyMatch(each -> !each.isPerEntry() || !each.role().name().equals(root.getEntityName()));
+    private boolean needsSnapshots(RootClass root) {
+        return Bindings.isSoftDeletable(root)
+                || Bindings.tables(root)
+                        .flatMap(table -> graph.dependenciesOn(Bindings.name(table)).stream())
+                        .anyMatch(each ->
+                                !each.isPerEntry() || !each.role().name().equals(root.getEntityName()));
     }
 
-    /** Returns whether an entity's row is read by other entries than its own. */
-    public boolean hasDependents(String rootEntityName) {
-        return withDependents.contains(rootEntityName);
+    /** Returns whether an entity's row is read by other entries than its own, or can be soft-deleted. */
+    public boolean needsSnapshots(String rootEntityName) {
+        return withSnapshots.contains(rootEntityName);
     }
 
     public Set<Role> cachedRoles() {

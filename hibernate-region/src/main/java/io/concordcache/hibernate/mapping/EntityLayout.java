@@ -30,7 +30,8 @@ public record EntityLayout(
         Map<String, Map<String, Attribute>> attributes,
         Map<String, List<String>> keys,
         Set<String> mapped,
-        boolean writesAnyColumn) {
+        boolean writesAnyColumn,
+        boolean isSoftDeletable) {
     /**
      * An attribute that has columns.
      *
@@ -81,7 +82,8 @@ public record EntityLayout(
                 attributes,
                 keys,
                 Bindings.columns(Bindings.values(entity)),
-                hasCustomUpdate || ModelInternals.endOfValidityColumn(entity.getRootClass()) != null);
+                hasCustomUpdate || ModelInternals.endOfValidityColumn(entity.getRootClass()) != null,
+                Bindings.isSoftDeletable(entity));
     }
 
     private static boolean isLossy(Value value) {

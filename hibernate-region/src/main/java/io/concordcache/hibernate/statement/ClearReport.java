@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.statement;
 
+import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Cascade;
@@ -120,7 +121,8 @@ public final class ClearReport {
         Set<String> foreignKey = rule.link().keySet();
         List<String> rowKey = mapping.table(child).rowKey();
         boolean isNoticed = (!rowKey.isEmpty() && foreignKey.containsAll(rowKey))
-                || !PathChecks.witnesses(context, child, foreignKey).isEmpty();
+                || (context.settings().onUnavailable() == LockFailurePolicy.FAIL
+                        && !PathChecks.witnesses(context, child, foreignKey).isEmpty());
         String write = (referenced == null ? "a delete from " : "an update of ") + parent.name()
                 + ", which cascades to " + child;
         for (TableChange change : cascades.closureOf(rule.effect())) {
@@ -137,7 +139,7 @@ public final class ClearReport {
                     add(
                             reader.role(),
                             write,
-                            "Map and cache that table with its foreign key, without sql-changes, or let Hibernate cascade instead");
+                            "Map and cache that table with its foreign key (with on-unavailable=fail, and without sql-changes), or let Hibernate cascade instead");
                 } else if (!isSelectable(child, schema)) {
                     addUnselectable(reader.role(), write, child);
                 } else if (mapping.isPerTenant(reader.role())

@@ -154,7 +154,7 @@ final class DependentLocker {
     /** The update changes nothing that the role reads, unless it undoes another transaction's change. */
     private void lockIfOverwritten(@Nullable RowValues certainKey, long since) {
         if (certainKey == null || context.crossesTenants(dependency.role())) {
-            lockNewerOnConflict(since);
+            lockNewerOnConflict(since, marker());
             return;
         }
         List<@Nullable Object> key = certainKey.get(keys().columns());
@@ -185,7 +185,7 @@ final class DependentLocker {
         } else if (comparable.isEmpty() || !isUnchanged(view, comparable)) {
             lockBeforeAndAfter(view.rows);
         }
-        lockNewerOnConflict(view.since);
+        lockNewerOnConflict(view.since, view.rows.isEmpty() ? role.marker() : marker()); // an insert locks no marker
         if (!pathChecks.isEmpty()) {
             onConflict(pathChecks, 0, () -> locks.lockAll(role, ClearCause.CASCADE));
         }
@@ -291,8 +291,8 @@ final class DependentLocker {
         locks.rows().lockUnlessRestored(List.of(role, link), count, () -> orClear(() -> lockKey(key)));
     }
 
-    private void lockNewerOnConflict(long since) {
-        Bytes marker = marker();
+    /** Without the marker of a row, any write of the role counts as a conflict. */
+    private void lockNewerOnConflict(long since, Bytes marker) {
         List<ConflictCheck> checks = !dependency.hasMarkers() || marker.equals(role.marker())
                 ? List.of(new ConflictCheck(role, null, since))
                 : List.of(new ConflictCheck(role, marker, since), new ConflictCheck(role, role.marker(), since));
@@ -316,6 +316,7 @@ final class DependentLocker {
     }
 
     private void onConflict(List<ConflictCheck> checks, long since, Runnable locking) {
+        locks.discardFills(role); // the checks do not see the transaction's own writes
         if (isWatched()) {
             locking.run(); // plain SQL takes no locks
         } else {

@@ -1,6 +1,8 @@
 package io.concordcache.hibernate.statement;
 
 import io.concordcache.hibernate.access.DomainAccess;
+import io.concordcache.hibernate.access.RoleInvalidator;
+import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.GeneratedSelect;
 import io.concordcache.hibernate.compat.Mutation;
 import io.concordcache.hibernate.compat.MutationType;
@@ -19,10 +21,12 @@ import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.ClearCause;
+import io.concordcache.hibernate.transaction.RowSnapshot;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.persister.entity.EntityPersister;
@@ -183,18 +187,38 @@ public final class StatementInvalidator implements StatementListener {
             // A forced version increment has no instance, and Hibernate 6.6 does not report it.
             return session instanceof EventSource && mutation.type() != MutationType.UPDATE;
         }
+        Supplier<RegionKey> key = () -> context.keys()
+                .ofEntity(
+                        entity.getIdentifier(instance, session),
+                        entity,
+                        session.getFactory(),
+                        session.getTenantIdentifier());
         if (!(session instanceof EventSource) && mutation.type() != MutationType.INSERT) {
-            DomainAccess.of(session.getFactory(), role)
-                    .lock(
-                            session,
-                            context.keys()
-                                    .ofEntity(
-                                            entity.getIdentifier(instance, session),
-                                            entity,
-                                            session.getFactory(),
-                                            session.getTenantIdentifier()));
+            DomainAccess.of(session.getFactory(), role).lock(session, key.get());
+        }
+        if (mutation.type() == MutationType.UPDATE
+                && context.mapping().entity(entity.getEntityName()).layout().isSoftDeletable()) {
+            discardFillIfDeleted(write, instance, key.get());
         }
         return true;
+    }
+
+    /** An update also succeeds for a row that another transaction has soft-deleted. */
+    private static void discardFillIfDeleted(WriteContext write, Object instance, RegionKey key) {
+        RoleInvalidator entries = write.invalidator(write.writer());
+        RowSnapshot snapshot =
+                RowSnapshot.of(write.session().getPersistenceContextInternal().getEntry(instance));
+        Runnable discard = () -> write.locks().discardFills(entries.handle());
+        if (snapshot == null) {
+            discard.run();
+        } else {
+            write.locks()
+                    .lockOnConflict(
+                            List.of(entries.checkOf(write.session(), key.parts(), snapshot.since())),
+                            entries.handle(),
+                            Long.MAX_VALUE,
+                            discard);
+        }
     }
 
     /** An entity with several tables is inserted into, or deleted from, the one with the role's key too. */

@@ -30,6 +30,7 @@ public final class RoleClearer {
     private final AtomicBoolean hasWarned = new AtomicBoolean();
     private final AtomicBoolean isCheckQueued = new AtomicBoolean();
     private volatile boolean hasPrefixLocks;
+    private volatile boolean isLevelTooLow;
     private volatile long nextCheckNanos = System.nanoTime();
 
     /** That of any open region; 0 for none. */
@@ -64,6 +65,7 @@ public final class RoleClearer {
         if (isCheckDue()) {
             try {
                 hasPrefixLocks = store.featureLevel(regionCacheId) >= FeatureLevel.PREFIX_LOCKS;
+                isLevelTooLow = !hasPrefixLocks;
             } catch (StoreException e) {
                 LOG.debug("Cannot read the feature level", e);
             }
@@ -81,7 +83,7 @@ public final class RoleClearer {
         if (role.prefix().length() > 0) {
             RoleClears.of(store).record(role.region().cacheName(), role.name(), cause.label());
         }
-        if (cause == ClearCause.FEATURE_LEVEL && store.outage() == null && !hasWarned.getAndSet(true)) {
+        if (cause == ClearCause.FEATURE_LEVEL && isLevelTooLow && !hasWarned.getAndSet(true)) {
             LOG.warn(
                     "Writes of single rows clear regions such as {} until the store has feature level {}: run 'concord upgrade finalize', or set feature-level",
                     role.region().getName(),

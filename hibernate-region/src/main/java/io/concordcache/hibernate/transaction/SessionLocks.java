@@ -333,10 +333,14 @@ public final class SessionLocks {
      * @param since without a conflict, nothing has changed; with one, the role's entries from before this timestamp are still valid
      */
     public void lockOnConflict(List<ConflictCheck> checks, RoleHandle role, long since, Runnable locking) {
-        withoutFills.add(role);
         if (!detectsConflicts() || !conditional.add(checks, role, since, locking)) {
             locking.run();
         }
+    }
+
+    /** Keeps the commit from caching the written state of a role. */
+    public void discardFills(RoleHandle role) {
+        withoutFills.add(role);
     }
 
     public boolean detectsConflicts() {

@@ -1,20 +1,24 @@
 package io.concordcache.hibernate.cost;
 
-import static io.concordcache.hibernate.cost.CostEntities.add;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.Databases;
 import io.concordcache.raft.store.CacheStore;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.hibernate.Session;
+import org.hibernate.SessionEventListener;
 import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.spi.StatementInspector;
 
 /** A populated database with two session factories: one with Concord, and one without a cache for the right answers. */
@@ -23,12 +27,16 @@ final class Application implements AutoCloseable {
     private final SessionFactory factory;
     private final List<String> selects = new ArrayList<>();
     private final Map<String, Runnable> interruptions = new HashMap<>();
+    private final Deque<Runnable> due = new ArrayDeque<>();
     private Page page = Page.LINES;
 
     Application(CacheStore store, int owners, Map<String, ?> settings) {
         Databases database = new Databases();
-        uncached = database.open(Map.of("hibernate.cache.use_second_level_cache", "false", "hibernate.cache.use_query_cache", "false"), CostEntities.all());
-        uncached.inTransaction(session -> LongStream.range(0, owners).forEach(id -> CostEntities.populate(session, id)));
+        uncached = database.open(
+                Map.of("hibernate.cache.use_second_level_cache", "false", "hibernate.cache.use_query_cache", "false"),
+                CostEntities.all());
+        uncached.inTransaction(
+                session -> LongStream.range(0, owners).forEach(id -> CostEntities.populate(session, id)));
         Map<String, Object> all = new HashMap<>(settings);
         all.put("hibernate.cache.concord.store", store);
         all.put("hibernate.session_factory.statement_inspector", (StatementInspector) this::inspect);
@@ -39,28 +47,40 @@ final class Application implements AutoCloseable {
         if (sql.startsWith("select")) {
             selects.add(sql);
         }
-        interruptions.keySet().stream().filter(sql::startsWith).findAny().map(interruptions::remove).ifPresent(Runnable::run);
+        interruptions.keySet().stream()
+                .filter(sql::startsWith)
+                .findAny()
+                .map(interruptions::remove)
+                .ifPresent(due::add);
         return sql;
     }
 
-    SessionFactory factory() { return factory; }
+    SessionFactory factory() {
+        return factory;
+    }
 
     /** Chooses the page, and empties the cache. */
     void show(Page next) {
         page = next;
-interruptions.clear();
+        interruptions.clear();
         factory.getCache().evictRegion(CostEntities.REGION);
     }
 
     /** Reads the pages of some owners, and waits until their loads are stored. */
     List<String> read(long first, int count) {
-        List<String> pages = LongStream.range(first, first + count).mapToObj(id -> factory.fromTransaction(session -> page.read(session, id))).toList();
-        var unused = factory.getStatistics().getDomainDataRegionStatistics(CostEntities.REGION).getElementCountInMemory();
+        List<String> pages = LongStream.range(first, first + count)
+                .mapToObj(id -> factory.fromTransaction(session -> page.read(session, id)))
+                .toList();
+        var unused = factory.getStatistics()
+                .getDomainDataRegionStatistics(CostEntities.REGION)
+                .getElementCountInMemory();
         return pages;
     }
 
     List<String> expected(long first, int count) {
-        return uncached.fromSession(session -> LongStream.range(first, first + count).mapToObj(id -> page.read(session, id)).toList());
+        return uncached.fromSession(session -> LongStream.range(first, first + count)
+                .mapToObj(id -> page.read(session, id))
+                .toList());
     }
 
     /** Includes those that Concord issues. */
@@ -71,12 +91,27 @@ interruptions.clear();
         return List.copyOf(selects);
     }
 
-    void write(Consumer<Session> work) { factory.inTransaction(work); }
+    void write(Consumer<Session> work) {
+        factory.inTransaction(session -> work.accept(interruptible(session)));
+    }
 
-    <T> T detached(Class<T> type, long id) { return uncached.fromSession(session -> session.find(type, id)); }
+    /** Hibernate may prepare a statement long before it executes it. */
+    private <S> S interruptible(S session) {
+        ((SharedSessionContractImplementor) session).getEventListenerManager().addListener(new SessionEventListener() {
+            @Override
+            public void jdbcExecuteStatementStart() {
+                Optional.ofNullable(due.poll()).ifPresent(Runnable::run);
+            }
+        });
+        return session;
+    }
+
+    <T> T detached(Class<T> type, long id) {
+        return uncached.fromSession(session -> session.find(type, id));
+    }
 
     <T> void stateless(Class<T> type, long id, BiConsumer<StatelessSession, T> work) {
-        factory.inStatelessTransaction(session -> work.accept(session, detached(type, id)));
+        factory.inStatelessTransaction(session -> work.accept(interruptible(session), detached(type, id)));
     }
 
     /** Lets another transaction commit, and the cache warm up, after a session has loaded a row in an earlier transaction. */

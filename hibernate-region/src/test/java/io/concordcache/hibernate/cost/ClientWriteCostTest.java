@@ -8,11 +8,21 @@ import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 
-@Tag("slow") @Tag("one-version")
+@Tag("slow")
+@Tag("one-version")
 class ClientWriteCostTest extends WriteCostContract {
- private LocalCluster cluster;
+    private LocalCluster cluster;
 
- @Override CacheStore openStore() throws IOException { cluster = LocalCluster.start(1); return ClientStore.connect(ClientSettings.of("concord", cluster.members())); }
+    @Override
+    CacheStore openStore() throws IOException {
+        cluster = LocalCluster.start(1);
+        return ClientStore.connect(ClientSettings.of("concord", cluster.members()));
+    }
 
- @Override @AfterAll void stop() { super.stop(); cluster.close(); }
+    @Override
+    @AfterAll
+    void stop() {
+        super.stop();
+        cluster.close();
+    }
 }

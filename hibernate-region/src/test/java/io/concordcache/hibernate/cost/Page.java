@@ -12,6 +12,7 @@ import io.concordcache.hibernate.cost.CostEntities.Invoice;
 import io.concordcache.hibernate.cost.CostEntities.Owner;
 import io.concordcache.hibernate.cost.CostEntities.Part;
 import io.concordcache.hibernate.cost.CostEntities.PartId;
+import io.concordcache.hibernate.cost.CostEntities.Photo;
 import io.concordcache.hibernate.cost.CostEntities.Quote;
 import io.concordcache.hibernate.cost.CostEntities.Reply;
 import io.concordcache.hibernate.cost.CostEntities.Tag;
@@ -28,45 +29,55 @@ import org.hibernate.Session;
 /** What a request reads for one owner. */
 @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
 enum Page {
-LINES("Owner.lines", (session, id) -> sorted(session.find(Owner.class, id).lines)),
-ENTRIES("Owner.entries", (session, id) -> sorted(session.find(Owner.class, id).entries)),
-PARTS("Owner.parts", (session, id) -> sorted(session.find(Owner.class, id).parts)),
-TWICE("Owner.twice", (session, id) -> sorted(session.find(Owner.class, id).twice)),
-BOOKS("Owner.books", (session, id) -> sorted(session.find(Owner.class, id).books)),
-PHOTOS("Owner.photos", (session, id) -> sorted(session.find(Owner.class, id).photos)),
-TASKS("Owner.tasks", (session, id) -> session.find(Owner.class, id).tasks),
-REFUNDS("Owner.refunds", (session, id) -> session.find(Owner.class, id).refunds),
+    LINES("Owner.lines", (session, id) -> sorted(session.find(Owner.class, id).lines)),
+    ENTRIES("Owner.entries", (session, id) -> sorted(session.find(Owner.class, id).entries)),
+    PARTS("Owner.parts", (session, id) -> sorted(session.find(Owner.class, id).parts)),
+    TWICE("Owner.twice", (session, id) -> sorted(session.find(Owner.class, id).twice)),
+    BOOKS("Owner.books", (session, id) -> sorted(session.find(Owner.class, id).books)),
+    PHOTOS("Owner.photos", (session, id) -> sorted(session.find(Owner.class, id).photos)),
+    TASKS("Owner.tasks", (session, id) -> session.find(Owner.class, id).tasks),
+    REFUNDS("Owner.refunds", (session, id) -> session.find(Owner.class, id).refunds),
 
-BOLTS("Part.bolts", (session, id) -> sorted(session.find(Part.class, new PartId(0, id)).bolts)),
-TAGGED("Tag.owners", (session, id) -> sorted(session.find(Tag.class, id).owners)),
-INVOICE("Invoice", (session, id) -> session.find(Invoice.class, id).total + " " + session.find(Invoice.class, id).factor),
-AUDIT("Audit", (session, id) -> session.find(Audit.class, id).worst),
-TOPIC("Topic", (session, id) -> session.find(Topic.class, id)),
-REPLY("Reply", (session, id) -> session.find(Reply.class, id)),
-BOOKMARK("Bookmark", (session, id) -> session.find(Bookmark.class, id).site != null),
-FOLDER("Folder", (session, id) -> session.find(Folder.class, id)),
-QUOTE("Quote", (session, id) -> session.find(Quote.class, id).author != null),
-COUNTER("Counter", (session, id) -> session.find(Counter.class, id).version),
-HEADLINE("Headline", (session, id) -> session.find(Headline.class, id)),
-LOGIN("Account", (session, id) -> session.bySimpleNaturalId(Account.class).load("user" + id) != null),
-ALIASES("Account.aliases", (session, id) -> sorted(session.find(Account.class, id).aliases)),
-TOKEN("Token", (session, id) -> session.find(Token.class, uuid(id).toUpperCase(Locale.ROOT)).uses);
+    BOLTS("Part.bolts", (session, id) -> sorted(session.find(Part.class, new PartId(0, id)).bolts)),
+    TAGGED("Tag.owners", (session, id) -> sorted(session.find(Tag.class, id).owners)),
+    INVOICE(
+            "Invoice",
+            (session, id) -> session.find(Invoice.class, id).total + " " + session.find(Invoice.class, id).factor),
+    AUDIT("Audit", (session, id) -> session.find(Audit.class, id).worst),
+    PHOTO("Photo", (session, id) -> session.find(Photo.class, id)),
+    TOPIC("Topic", (session, id) -> session.find(Topic.class, id)),
+    REPLY("Reply", (session, id) -> session.find(Reply.class, id)),
+    BOOKMARK("Bookmark", (session, id) -> session.find(Bookmark.class, id).site != null),
+    FOLDER("Folder", (session, id) -> session.find(Folder.class, id)),
+    QUOTE("Quote", (session, id) -> session.find(Quote.class, id).author != null),
+    COUNTER("Counter", (session, id) -> session.find(Counter.class, id).version),
+    HEADLINE("Headline", (session, id) -> session.find(Headline.class, id)),
+    LOGIN("Account", (session, id) -> session.bySimpleNaturalId(Account.class).load("user" + id) != null),
+    ALIASES("Account.aliases", (session, id) -> sorted(session.find(Account.class, id).aliases)),
+    TOKEN("Token", (session, id) -> session.find(Token.class, uuid(id).toUpperCase(Locale.ROOT)).uses);
 
-private final String role;
-private final BiFunction<Session, Long, Object> content;
+    private final String role;
+    private final BiFunction<Session, Long, Object> content;
 
-Page(String role, BiFunction<Session, Long, Object> content) { this.role = role; this.content = content; }
+    Page(String role, BiFunction<Session, Long, Object> content) {
+        this.role = role;
+        this.content = content;
+    }
 
-/** Returns the role that the page shows, without its package. */
-String role() { return role; }
+    /** Returns the role that the page shows, without its package. */
+    String role() {
+        return role;
+    }
 
-String read(Session session, long id) {
- try {
-   return String.valueOf(content.apply(session, id));
- } catch (ObjectNotFoundException | EntityNotFoundException e) {
-   return "refers to a missing row";
- }
-}
+    String read(Session session, long id) {
+        try {
+            return String.valueOf(content.apply(session, id));
+        } catch (ObjectNotFoundException | EntityNotFoundException e) {
+            return "refers to a missing row";
+        }
+    }
 
-private static List<String> sorted(Collection<?> elements) { return elements.stream().map(String::valueOf).sorted().toList(); }
+    private static List<String> sorted(Collection<?> elements) {
+        return elements.stream().map(String::valueOf).sorted().toList();
+    }
 }

@@ -6,5 +6,8 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
 class SingleNodeWriteCostTest extends WriteCostContract {
- @Override CacheStore openStore() { return Stores.local(System::currentTimeMillis); }
+    @Override
+    CacheStore openStore() {
+        return Stores.local(System::currentTimeMillis);
+    }
 }

@@ -59,12 +59,16 @@ abstract class WriteCostContract {
     @Test
     void readersThatFirstFlushAnAuditRowBecomeWarm() {
         app.show(Page.LINES);
-        Runnable requests = () -> LongStream.range(0, OWNERS).forEach(id -> app.write(session -> {
-            session.persist(new Visit());
-            session.flush();
-            Page.LINES.read(session, id);
-            session.createSelectionQuery("select note from Site where id = :id", String.class).setParameter("id", id).setCacheable(true).list();
-        }));
+        Runnable requests = () -> LongStream.range(0, OWNERS)
+                .forEach(id -> app.write(session -> {
+                    session.persist(new Visit());
+                    session.flush();
+                    Page.LINES.read(session, id);
+                    session.createSelectionQuery("select note from Site where id = :id", String.class)
+                            .setParameter("id", id)
+                            .setCacheable(true)
+                            .list();
+                }));
         requests.run();
 
         assertThat(app.selectsOf(requests)).isEmpty();

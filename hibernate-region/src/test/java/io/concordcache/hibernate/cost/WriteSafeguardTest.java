@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs each {@link Write} where the store helps less, and as a canary without its safeguard. */
-@Tag("slow") @Tag("one-version")
+@Tag("slow")
+@Tag("one-version")
 class WriteSafeguardTest {
     private static final int OWNERS = 2 * Write.values().length;
 
@@ -32,28 +33,39 @@ class WriteSafeguardTest {
                 return super.execute(command instanceof Command.SoftLock lock ? sabotage.apply(lock) : command);
             }
         };
-        assertThat(staleAfter(store, Map.of())).containsExactlyElementsOf(Stream.of(Write.values()).filter(each -> each.safeguard != Write.Safeguard.NONE).toList());
+        assertThat(staleAfter(store, Map.of()))
+                .containsExactlyElementsOf(Stream.of(Write.values())
+                        .filter(each -> each.safeguard != Write.Safeguard.NONE)
+                        .toList());
     }
 
     @Test
     void noPageIsStaleAtTheFeatureLevelOfThePreviousRelease() {
-        assertThat(staleAfter(Stores.atLevel(System::currentTimeMillis, FeatureLevel.PREFIX_LOCKS - 1), Map.of())).isEmpty();
+        assertThat(staleAfter(Stores.atLevel(System::currentTimeMillis, FeatureLevel.PREFIX_LOCKS - 1), Map.of()))
+                .isEmpty();
     }
 
     @Test
     @Tag("preview")
     void noPageIsStaleWithStructuredEntries() {
-        assertThat(staleAfter(Stores.local(System::currentTimeMillis), Map.of("hibernate.cache.use_structured_entries", "true"))).isEmpty();
+        assertThat(staleAfter(
+                        Stores.local(System::currentTimeMillis),
+                        Map.of("hibernate.cache.use_structured_entries", "true")))
+                .isEmpty();
     }
 
     @Test
     void noPageIsStaleWithoutConflictChecks() {
-        assertThat(staleAfter(Stores.local(System::currentTimeMillis), Map.of("hibernate.cache.concord.on-unavailable", "outbox"))).isEmpty();
+        assertThat(staleAfter(
+                        Stores.local(System::currentTimeMillis),
+                        Map.of("hibernate.cache.concord.on-unavailable", "outbox")))
+                .isEmpty();
     }
 
     private List<Write> staleAfter(CacheStore store, Map<String, ?> settings) {
         List<Write> stale = new ArrayList<>();
-        try (store; Application app = new Application(store, OWNERS, settings)) {
+        try (store;
+                Application app = new Application(store, OWNERS, settings)) {
             for (Write write : Write.values()) {
                 app.write(session -> write.preparation.accept(session, write.id()));
                 app.show(write.page);
@@ -70,10 +82,19 @@ class WriteSafeguardTest {
 
     private static Command.SoftLock withoutSafeguard(Write write, Command.SoftLock lock) {
         Write.Safeguard removed = write.safeguard;
-        return new Command.SoftLock(lock.id(), lock.ttlMillis(),
-            lock.slots().stream().filter(slot -> removed != Write.Safeguard.KEYS || !new String(slot.key().unwrap(), StandardCharsets.ISO_8859_1).contains("$" + write.page.role())).toList(),
-            lock.caches(),
-            lock.prefixes().stream().filter(each -> removed != (each.since() == 0 ? Write.Safeguard.ROLES : Write.Safeguard.NEWER_ENTRIES)).toList(),
-            removed == Write.Safeguard.CHECKS ? List.of() : lock.checks());
+        return new Command.SoftLock(
+                lock.id(),
+                lock.ttlMillis(),
+                lock.slots().stream()
+                        .filter(slot -> removed != Write.Safeguard.KEYS
+                                || !new String(slot.key().unwrap(), StandardCharsets.ISO_8859_1)
+                                        .contains("$" + write.page.role()))
+                        .toList(),
+                lock.caches(),
+                lock.prefixes().stream()
+                        .filter(each ->
+                                removed != (each.since() == 0 ? Write.Safeguard.ROLES : Write.Safeguard.NEWER_ENTRIES))
+                        .toList(),
+                removed == Write.Safeguard.CHECKS ? List.of() : lock.checks());
     }
 }
