@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.hibernate.Hibernate;
+import org.hibernate.engine.spi.Status;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.engine.OptimisticLockStyle;
 import org.hibernate.engine.spi.EntityEntry;
@@ -68,11 +69,9 @@ final class EntityRow {
         return RowSnapshot.of(entry);
     }
 
-    /** Returns whether the transaction has inserted the row. */
+    /** Returns whether the transaction has inserted the row, or is about to. */
     boolean isNew() {
-        return entry != null
-                && entry.getId() != null
-                && TransactionSync.of(session).locks().rows().isNewRow(persister.getRootEntityName(), entry.getId());
+        return entry != null && entry.getId() != null && ((entry.getStatus() == Status.MANAGED && !entry.isExistsInDatabase()) || TransactionSync.of(session).locks().rows().isNewRow(persister.getRootEntityName(), entry.getId()));
     }
 
     /** Returns the identifier of the instance. */

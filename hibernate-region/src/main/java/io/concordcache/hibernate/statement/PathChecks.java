@@ -7,6 +7,7 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.transaction.ConflictCheck;
+import io.concordcache.hibernate.transaction.SessionLocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -34,16 +35,19 @@ final class PathChecks {
         for (RowSet step = needsNone ? rows.selectedParent() : rows; step != null; step = step.selectedParent()) {
             if (!step.isById()) {
                 checks.add(checkOf(step));
+coverOwnMoves(step.table().name(), reader);
             }
         }
-        // The checks do not see the transaction's own moves, so the selects must.
-        if (!checks.isEmpty()
-                && !(context.locks().detectsConflicts()
-                        && context.mutation().statements().executeEarlier())) {
-            throw new UnknownKeysException(ClearCause.CASCADE);
-        }
-        return checks;
-    }
+        return checks; }
+
+/** The checks do not see the transaction's own moves, so the selects must. */
+private void coverOwnMoves(String table, Dependency reader) {
+  SessionLocks locks = context.locks();
+  if (!locks.detectsConflicts()) { throw new UnknownKeysException(ClearCause.CASCADE); }
+  if (!context.mutation().statements().executeEarlier()) {
+    locks.rows().postpone(() -> { if (locks.rows().hasUpdated(table)) { locks.lockAll(context.cache().handleOf(reader.role()), ClearCause.CASCADE); } });
+  }
+}
 
     private ConflictCheck checkOf(RowSet step) {
         RowValues example = step.example();

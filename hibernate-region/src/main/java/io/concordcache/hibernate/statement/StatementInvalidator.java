@@ -125,7 +125,8 @@ public final class StatementInvalidator implements StatementListener {
         String table = SqlNames.normalize(sqlName);
         context.database().beforeWrite(table, session);
         recordChange(session, table);
-        List<Dependency> unreported = new ArrayList<>();
+        if (mutation.type() == MutationType.UPDATE || context.mapping().joinColumns(write.writer().name()) != null) { write.locks().rows().recordUpdate(table); }
+List<Dependency> unreported = new ArrayList<>();
         for (Dependency each : context.mapping().graph().dependenciesOn(table)) {
             if (mutation.type() == MutationType.INSERT
                     && each.use() == Dependency.Use.PRIMARY_ROW

@@ -32,7 +32,8 @@ public final class SessionRows {
     private final Map<List<Object>, Owner> owners = new HashMap<>();
     private final Map<RoleHandle, Integer> selects = new HashMap<>();
     private final Set<RoleHandle> inserted = new HashSet<>();
-    private final Set<List<Object>> newRows = new HashSet<>();
+    private final Set<String> updatedTables = new HashSet<>();
+private final Set<List<Object>> newRows = new HashSet<>();
 
     /** The number of the first transaction that has changed rows of each role. */
     private final Map<RoleHandle, Long> firstChanges = new HashMap<>();
@@ -90,7 +91,11 @@ public final class SessionRows {
         return inserted.contains(role);
     }
 
-    public void recordChange(RoleHandle role) {
+    public void recordUpdate(String table) { updatedTables.add(table); }
+
+public boolean hasUpdated(String table) { return updatedTables.contains(table); }
+
+public void recordChange(RoleHandle role) {
         firstChanges.putIfAbsent(role, transactionNumber);
     }
 
@@ -142,6 +147,7 @@ public final class SessionRows {
         transactionNumber++;
         selects.clear();
         inserted.clear();
+updatedTables.clear();
         newRows.clear();
         balances.clear();
         postponed.clear();

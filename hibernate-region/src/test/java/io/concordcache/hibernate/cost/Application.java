@@ -18,6 +18,7 @@ import org.hibernate.Session;
 import org.hibernate.SessionEventListener;
 import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
+import org.hibernate.Version;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.spi.StatementInspector;
 
@@ -51,7 +52,7 @@ final class Application implements AutoCloseable {
                 .filter(sql::startsWith)
                 .findAny()
                 .map(interruptions::remove)
-                .ifPresent(due::add);
+                .ifPresent(Version.getVersionString().startsWith("8") ? Runnable::run : due::add);
         return sql;
     }
 
@@ -95,7 +96,7 @@ final class Application implements AutoCloseable {
         factory.inTransaction(session -> work.accept(interruptible(session)));
     }
 
-    /** Hibernate may prepare a statement long before it executes it. */
+    /** Before version 8, Hibernate may prepare a statement long before it executes it. */
     private <S> S interruptible(S session) {
         ((SharedSessionContractImplementor) session).getEventListenerManager().addListener(new SessionEventListener() {
             @Override
