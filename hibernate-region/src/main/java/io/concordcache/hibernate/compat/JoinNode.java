@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.metamodel.mapping.CollectionPart;
+import org.hibernate.metamodel.mapping.DiscriminatedAssociationModelPart;
 import org.hibernate.metamodel.mapping.EntityMappingType;
 import org.hibernate.metamodel.mapping.EntityValuedModelPart;
 import org.hibernate.metamodel.mapping.ForeignKeyDescriptor;
@@ -61,6 +62,16 @@ final class JoinNode {
     Stream<JoinNode> collectionTables() {
         return subtree()
                 .filter(each -> each == this || (children.contains(each) && each.part() instanceof CollectionPart));
+    }
+
+    /** Returns the entities that this node and those below it join as the targets of an {@code @Any}. */
+    Stream<EntityMappingType> anyTargets() {
+        Stream<EntityMappingType> own = children.stream()
+                .map(JoinNode::part)
+                .filter(each ->
+                        part() instanceof DiscriminatedAssociationModelPart && each instanceof EntityMappingType)
+                .map(EntityMappingType.class::cast);
+        return Stream.concat(own, children.stream().flatMap(JoinNode::anyTargets));
     }
 
     ModelPart part() {

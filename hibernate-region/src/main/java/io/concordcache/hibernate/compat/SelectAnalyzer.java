@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.metamodel.CollectionClassification;
 import org.hibernate.metamodel.mapping.EntityMappingType;
@@ -20,10 +21,15 @@ import org.hibernate.sql.ast.tree.predicate.InSubQueryPredicate;
 import org.hibernate.sql.ast.tree.select.QuerySpec;
 import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.hibernate.sql.ast.tree.select.SortSpecification;
+import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
 /** Derives a {@link SelectShape} from Hibernate's SQL syntax tree. A collection counts as partial unless the tree shows that it is not. */
 final class SelectAnalyzer {
+    /** Whether an entity that is joined as the target of an {@code @Any} may get its own {@code @Any} from the columns of its owner. */
+    private static final boolean MISREADS_NESTED_ANY =
+            HibernateVersion.CURRENT.matches("7\\.4\\.(\\d|1[0-2])\\..*") || HibernateVersion.isAtLeast(8, 0);
+
     private final QuerySpec query;
     private final List<JoinNode> nodes;
 
@@ -50,7 +56,8 @@ final class SelectAnalyzer {
                 loaded = node.isRoot() ? collection.getRole() : loaded;
             }
         }
-        return new SelectShape(collections, Set.of(), loaded, loaded != null && analyzer.hasRestrictedSubquery());
+        return new SelectShape(
+                collections, analyzer.misreadEntities(), loaded, loaded != null && analyzer.hasRestrictedSubquery());
     }
 
     /** Analyzes an HQL or criteria query. */
@@ -96,6 +103,7 @@ final class SelectAnalyzer {
         if (nodes.size() < 2) {
             return;
         }
+        altered.addAll(misreadEntities());
         AliasCollector selected = AliasCollector.of(query.getSelectClause());
         for (JoinNode node : nodes) {
             if (!selected.mayReferTo(JoinNode.aliases(Stream.of(node)))) {
@@ -116,6 +124,24 @@ final class SelectAnalyzer {
                         .getEntityName());
             }
         }
+    }
+
+    private Set<String> misreadEntities() {
+        if (!MISREADS_NESTED_ANY) {
+            return Set.of();
+        }
+        return nodes.stream()
+                .filter(JoinNode::isRoot)
+                .flatMap(JoinNode::anyTargets)
+                .filter(SelectAnalyzer::hasAny)
+                .map(each -> each.getRootEntityDescriptor().getEntityName())
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean hasAny(EntityMappingType entity) {
+        return Stream.concat(Stream.of(entity), entity.getSubMappingTypes().stream())
+                .flatMap(each -> Stream.of(each.getEntityPersister().getPropertyTypes()))
+                .anyMatch(Type::isAnyType);
     }
 
     private boolean hasAllElements(JoinNode collection) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * What the rows of a statement that Hibernate has generated say about the entities and collections in them. Immutable.
  *
  * @param collections by role, those whose elements the statement selects
- * @param alteredEntities the root entities that may have the wrong class, or null for a reference that their row has
+ * @param alteredEntities the root entities that may have the wrong class, or another reference than their row has
  * @param loadedRole the collection whose loader this is, or null
  * @param isBySubselect whether that loader finds the owners by repeating a query, whose result may have changed
  */
