@@ -9,6 +9,7 @@ import io.concordcache.hibernate.compat.CacheEntryGuard;
 import io.concordcache.hibernate.compat.FlushPlanDecorators;
 import io.concordcache.hibernate.compat.LoadListenerAdapter;
 import io.concordcache.hibernate.compat.MultiLoadDecorator;
+import io.concordcache.hibernate.compat.PostLoadListenerAdapter;
 import io.concordcache.hibernate.compat.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
@@ -16,6 +17,7 @@ import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.HitPathCheck;
 import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.read.PlannedFind;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.hibernate.region.RegionContext;
@@ -126,9 +128,8 @@ final class SessionFactoryCache implements RegionContext {
     void completeStartup() {
         settings().checkTables(mapping().graph().tables());
         mapping().limitations().warnings().forEach(LOG::warn);
-        LoadListenerAdapter.install(
-                sessionFactory(),
-                (session, type) -> TransactionSync.of(session).reads().beginLoad(type));
+        LoadListenerAdapter.install(sessionFactory(), PlannedFind::aroundLoad);
+        PostLoadListenerAdapter.install(sessionFactory(), PlannedFind::deferralOf);
         MultiLoadDecorator.install(
                 sessionFactory(),
                 (session, entity, ids) -> TransactionSync.of(session).reads().beginMultiLoad(entity, ids));

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.hibernate.SessionFactory;
 import org.hibernate.boot.MetadataSources;
+import org.hibernate.boot.registry.BootstrapServiceRegistryBuilder;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 
 /** Opens session factories on one in-memory database. */
@@ -29,6 +30,15 @@ public final class Databases {
 
     public SessionFactory open(Map<String, ?> settings, Class<?>... entities) {
         return open(new StandardServiceRegistryBuilder(), settings, entities);
+    }
+
+    public SessionFactory open(ClassLoader loader, Map<String, ?> settings, Class<?>... entities) {
+        return open(
+                new StandardServiceRegistryBuilder(new BootstrapServiceRegistryBuilder()
+                        .applyClassLoader(loader)
+                        .build()),
+                settings,
+                entities);
     }
 
     SessionFactory open(StandardServiceRegistryBuilder registry, Map<String, ?> settings, Class<?>... entities) {

@@ -9,7 +9,6 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.transaction.LoadOrigin;
 import io.concordcache.hibernate.transaction.TransactionSync;
-import io.concordcache.raft.core.Bytes;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.Objects;
@@ -168,17 +167,6 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     @Override
     boolean allowsHit(SharedSessionContractImplementor session, RegionKey key) {
         return EntityHitCheck.allows(session, persister(key), key.id(), context());
-    }
-
-    /** On a hit, Hibernate would leave the associations of an entity graph or a fetch profile uninitialized. */
-    @Override
-    public boolean isReadable(SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity) {
-        return super.isReadable(session, key, entity)
-                && !hasFetchPlan(session.getLoadQueryInfluencers(), Objects.requireNonNull(entity));
-    }
-
-    private static boolean hasFetchPlan(LoadQueryInfluencers influencers, EntityPersister entity) {
-        return entity.isAffectedByEntityGraph(influencers) || entity.isAffectedByEnabledFetchProfiles(influencers);
     }
 
     /** Hibernate does not apply filters to cached entities, not even those that are declared for loads by key. */

@@ -81,6 +81,13 @@ enum Coupling {
             "loader.ast.spi.MultiLoadOptions#getOrderingMode/0"),
     MULTI_ID_REMOVALS(Need.FROM_7_4, "loader.ast.spi.MultiLoadOptions#getRemovalsMode/0"),
     MULTI_ID_READ_ONLY(Need.FROM_7, "loader.ast.spi.MultiIdLoadOptions#getReadOnly/1"),
+    LOADER_SELECT(
+            Need.ALWAYS,
+            "loader.ast.internal.LoaderSelectBuilder#createSelect/10",
+            "loader.ast.internal.LoaderSelectBuilder#createSelect/9"),
+    EAGER_COLLECTIONS(Need.ALWAYS, "engine.internal.StatefulPersistenceContext#nonlazyCollections"),
+    TREATED_SUBGRAPHS(Need.FROM_8, "graph.spi.GraphImplementor#getTreatedSubgraphs/0"),
+    GRAPH_NODE_OPTIONS(Need.FROM_8, "graph.AttributeNode#getOptions/0"),
     ENTRY_BUILDER(Need.ALWAYS, "persister.entity.AbstractEntityPersister#cacheEntryHelper"),
 
     PERSIST(Need.ALWAYS, "event.spi.PersistEventListener#onPersist/1"),

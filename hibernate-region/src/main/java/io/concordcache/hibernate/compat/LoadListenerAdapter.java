@@ -3,7 +3,6 @@ package io.concordcache.hibernate.compat;
 import java.util.ArrayList;
 import java.util.List;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
-import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.internal.DefaultLoadEventListener;
 import org.hibernate.event.service.spi.EventListenerGroup;
 import org.hibernate.event.service.spi.EventListenerRegistry;
@@ -13,22 +12,26 @@ import org.hibernate.event.spi.LoadEvent;
 import org.hibernate.event.spi.LoadEventListener;
 
 /**
- * Wraps the load listeners, because Hibernate ignores the read-only option of a load on a hit. Extends the standard one, so that an application that
+ * Wraps the load listeners, because Hibernate ignores the read-only option and the fetch plan of a load on a hit. Extends the standard one, so that an application that
  * replaces it later still finds it.
  */
 public final class LoadListenerAdapter extends DefaultLoadEventListener {
     /** Is called on the session's thread. */
     public interface Listener {
-        /** Returns what runs after the load, even if that fails. */
-        Runnable beforeLoad(SharedSessionContractImplementor session, LoadEventListener.LoadType type);
+        /** Must run the loader once, and may give it another type of load. */
+        void aroundLoad(LoadEvent event, LoadEventListener.LoadType type, LoadEventListener loader);
     }
 
     private final Listener observer;
-    private final List<LoadEventListener> wrapped;
+    private final LoadEventListener loader;
 
     private LoadListenerAdapter(Listener observer, List<LoadEventListener> wrapped) {
         this.observer = observer;
-        this.wrapped = wrapped;
+        this.loader = (event, type) -> {
+            for (LoadEventListener each : wrapped) {
+                each.onLoad(event, type);
+            }
+        };
     }
 
     /** Must follow all integrators. */
@@ -45,16 +48,12 @@ public final class LoadListenerAdapter extends DefaultLoadEventListener {
     @Override
     public void onLoad(LoadEvent event, LoadEventListener.LoadType type) {
         EventSource session = event.getSession();
-        Runnable end = observer.beforeLoad(session, type);
         Runnable restore =
                 SessionInternals.applyReadOnly(session, type.isAllowProxyCreation() ? null : event.getReadOnly());
         try {
-            for (LoadEventListener each : wrapped) {
-                each.onLoad(event, type);
-            }
+            observer.aroundLoad(event, type, loader);
         } finally {
             restore.run();
-            end.run();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.read;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.Callers;
+import io.concordcache.hibernate.compat.FetchPlans;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.transaction.RegionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -22,7 +23,15 @@ public final class DomainReader {
     /** Returns the value by a linearizable read, or null for a miss. */
     public static @Nullable Object read(CachedRole role, SharedSessionContractImplementor session, RegionKey key) {
         BaseRegion region = role.region();
-        if (!role.isReadable(session, key.bytes(), key.entity())) {
+        PlannedFind find = PlannedFind.of(session);
+        Object collected = find == null ? null : find.valueOf(key);
+        if (collected != null) {
+            region.countHit(!TransactionSync.of(session).reads().takeArrival(region, key.bytes()));
+            return collected;
+        }
+        boolean hasPlan = FetchPlans.affect(session, key.entity());
+        PlannedFind starting = hasPlan && find != null && find.takeRoot(key) ? find : null;
+        if ((hasPlan && starting == null) || !role.isReadable(session, key.bytes(), key.entity())) {
             region.counters().miss();
             return null;
         }
@@ -31,8 +40,11 @@ public final class DomainReader {
         }
         boolean isLocal = region.prepareRead(key.bytes());
         Object value = isLocal ? region.value(key.bytes(), role.tag(), true) : readRemote(role, session, key);
-        boolean hasReferences = role.hasReferences() || References.hasSubselects(session, key.entity());
-        if (value == null || (hasReferences && !isWorthServing(role, session, key, value))) {
+        boolean isHit = value != null
+                && (starting == null
+                        ? isWorthServing(role, session, key, value)
+                        : starting.collect(region.context(), key, value));
+        if (!isHit) {
             region.counters().miss();
             return null;
         }
@@ -123,6 +135,9 @@ public final class DomainReader {
     /** Prefetches what the value refers to, and returns whether a hit costs no more statements than a miss. */
     private static boolean isWorthServing(
             CachedRole role, SharedSessionContractImplementor session, RegionKey key, Object value) {
+        if (!role.hasReferences() && !References.hasSubselects(session, key.entity())) {
+            return true;
+        }
         ReferenceWalk walk =
                 ReferenceWalk.ofHit(session, role.region().context().keys());
         walk.addReferencesOf(key, value);

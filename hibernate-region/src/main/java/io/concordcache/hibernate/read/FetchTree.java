@@ -7,34 +7,59 @@ import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.sql.results.graph.Fetch;
 import org.hibernate.sql.results.graph.FetchParent;
 
-/** The associations that a query joins below one entity, embeddable or collection. Compared by identity. */
+/** What a statement fetches below one entity, embeddable or collection. Compared by identity. */
 final class FetchTree {
+    /** The part is loaded as it is mapped. */
+    static final FetchTree EMPTY = new FetchTree(Map.of(), false);
 
-    static final FetchTree EMPTY = new FetchTree();
+    /** As {@link #EMPTY}, and a fetch plan requires the part to be initialized. */
+    static final FetchTree REQUIRED = new FetchTree(Map.of(), false);
 
-    private final Map<String, FetchTree> joined = new HashMap<>();
+    /** A fetch plan leaves the part uninitialized, although it is mapped as eager. */
+    static final FetchTree OMITTED = new FetchTree(Map.of(), false);
 
-    private FetchTree() {}
+    private final Map<String, FetchTree> parts;
+    private final boolean isPlan;
 
+    private FetchTree(Map<String, FetchTree> parts, boolean isPlan) {
+        this.parts = parts;
+        this.isPlan = isPlan;
+    }
+
+    /** Returns the joins of a query. */
     static FetchTree of(FetchParent parent) {
-        FetchTree tree = new FetchTree();
+        Map<String, FetchTree> joined = new HashMap<>();
         for (Fetch fetch : QueryInternals.fetchesOf(parent)) {
             if (fetch instanceof FetchParent child && QueryInternals.isJoined(fetch)) {
-                tree.joined.put(fetch.getFetchedMapping().getPartName(), of(child));
+                joined.put(fetch.getFetchedMapping().getPartName(), of(child));
             }
         }
-        return tree.isEmpty() ? EMPTY : tree;
+        return joined.isEmpty() ? EMPTY : new FetchTree(joined, false);
     }
 
+    /** Returns a part that a fetch plan joins, given the parts below it by name. */
+    static FetchTree ofPlan(Map<String, FetchTree> parts) {
+        return new FetchTree(parts, true);
+    }
+
+    boolean isPlan() {
+        return isPlan;
+    }
+
+    boolean isRequired() {
+        return isPlan || this == REQUIRED;
+    }
+
+    /** Returns whether the mapping alone decides what is loaded below the part. */
     boolean isEmpty() {
-        return joined.isEmpty();
+        return !isPlan && parts.isEmpty();
     }
 
-    boolean joins(ModelPart part) {
-        return !isEmpty() && joined.containsKey(part.getPartName());
+    boolean contains(ModelPart part) {
+        return !isEmpty() && parts.containsKey(part.getPartName());
     }
 
     FetchTree below(ModelPart part) {
-        return isEmpty() ? this : joined.getOrDefault(part.getPartName(), EMPTY);
+        return isEmpty() ? EMPTY : parts.getOrDefault(part.getPartName(), EMPTY);
     }
 }

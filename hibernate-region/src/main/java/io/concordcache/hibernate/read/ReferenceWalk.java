@@ -2,6 +2,8 @@ package io.concordcache.hibernate.read;
 
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.compat.FetchPlans;
+import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionReader;
 import io.concordcache.hibernate.store.BestEffort;
@@ -12,7 +14,6 @@ import io.concordcache.raft.core.Entry;
 import java.io.Serializable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,11 +24,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.hibernate.engine.spi.EntityHolder;
+import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.metamodel.mapping.CollectionPart;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
-import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,9 @@ final class ReferenceWalk {
     /** What becomes of an entry that the near cache does not take. Its round trip counts as a statement. */
     private final RegionReads.Prefetch ifNotKept;
 
+    /** Null unless the walk also reads the values, for a fetch plan. */
+    private @Nullable PlannedValues planned;
+
     private int statements;
 
     private ReferenceWalk(
@@ -101,6 +105,16 @@ final class ReferenceWalk {
         return new ReferenceWalk(session, keys, Integer.MAX_VALUE, RegionReads.Prefetch.READ_ALONE);
     }
 
+    /** Reads all that a fetch plan loads with an entity. Returns null if any of it needs SQL. */
+    static @Nullable PlannedValues collect(
+            SharedSessionContractImplementor session, KeyCodec keys, RegionKey key, Object value, FetchTree plan) {
+        ReferenceWalk walk = new ReferenceWalk(session, keys, 0, RegionReads.Prefetch.READ_ALONE);
+        walk.planned = new PlannedValues(session, keys, key, value);
+        walk.visited.add(key.bytes());
+        References.scan(new Reference(key.entity(), null, key.parts(), plan, null), value, false, session, walk::add);
+        return walk.finish() == 0 ? walk.planned : null;
+    }
+
     /** Starts at a value that has been read. */
     void addReferencesOf(RegionKey key, Object value) {
         visited.add(key.bytes());
@@ -116,8 +130,13 @@ final class ReferenceWalk {
     private void add(Reference reference, @Nullable Target owner) {
         Object id = reference.id();
         EntityPersister entity = reference.entity();
-        if (id == null) {
+        if (id == null
+                || (reference.fetches().isRequired()
+                        && entity != null
+                        && !sessionAllows(entity, id, reference.fetches()))) {
             count(1, owner);
+        } else if (planned != null && reference.fetches() == FetchTree.OMITTED) {
+            planned.omit(reference);
         } else if (entity == null) {
             CollectionPersister collection = Objects.requireNonNull(reference.collection());
             boolean isFiltered = session.getLoadQueryInfluencers().hasEnabledFilters()
@@ -149,12 +168,18 @@ final class ReferenceWalk {
         if (!visited.add(fetches.isEmpty() ? target.key : new Visit(target.key, fetches))) {
             return;
         }
-        Integer known =
-                target.isEagerCollection() ? TransactionSync.of(session).reads().collectionCost(target.key) : null;
+        if (fetches.isPlan()) {
+            visited.add(target.key); // the entity is loaded once, and then not as it is mapped
+        }
+        boolean keepsCost = planned == null && target.isEagerCollection();
+        Integer known = keepsCost ? TransactionSync.of(session).reads().collectionCost(target.key) : null;
         if (known != null) {
             count(known, target.owner);
+        } else if (!fetches.isPlan() && FetchPlans.affect(session, target.reference.entity())) {
+            // Loading an element alone would apply the plan to it, which may take further statements.
+            count(target.reference.path() != null && target.isOneOfMany() ? 2 : 1, target.owner);
         } else if (target.role.isReadable(session, target.key, target.reference.entity())) {
-            if (target.isEagerCollection()) {
+            if (keepsCost) {
                 collectionCosts.put(target.key, 0);
             }
             queue.add(target);
@@ -173,19 +198,27 @@ final class ReferenceWalk {
     /** Returns false for an identifier with an association, which assembling it would load. */
     private boolean isInSession(EntityPersister entity, Object id) {
         Type type = entity.getIdentifierType();
-        return !hasAssociation(type) && isLoaded(session, entity, type.assemble((Serializable) id, session, null));
+        return !References.hasAssociation(type)
+                && isLoaded(session, entity, type.assemble((Serializable) id, session, null));
+    }
+
+    /** Returns false if the session has removed the entity, or has an instance that lacks a part of the plan and may differ from the cached state. */
+    private boolean sessionAllows(EntityPersister entity, Object id, FetchTree plan) {
+        Type type = entity.getIdentifierType();
+        if (References.hasAssociation(type)) {
+            return false;
+        }
+        EntityKey key = session.generateEntityKey(type.assemble((Serializable) id, session, null), entity);
+        return !SessionInternals.isRemoved(session, key)
+                && (!isLoaded(session, entity, key.getIdentifier())
+                        || InstanceWalk.isInitialized(
+                                session, session.getPersistenceContextInternal().getEntity(key), plan));
     }
 
     static boolean isLoaded(SharedSessionContractImplementor session, EntityPersister entity, Object id) {
         EntityHolder holder =
                 session.getPersistenceContextInternal().getEntityHolder(session.generateEntityKey(id, entity));
         return holder != null && holder.getEntity() != null && holder.isEventuallyInitialized();
-    }
-
-    private static boolean hasAssociation(Type type) {
-        return type.isAssociationType()
-                || (type.isComponentType()
-                        && Arrays.stream(((CompositeType) type).getSubtypes()).anyMatch(ReferenceWalk::hasAssociation));
     }
 
     /** Follows the references that this node can resolve, and returns whether the others need a round trip. */
@@ -225,12 +258,14 @@ final class ReferenceWalk {
     /** Adds the target's own references. Returns false if this node does not have it. */
     private boolean expand(Target target) {
         RegionReader reader = target.role.region().reader();
-        if (!target.role.hasReferences()
+        if (planned == null
+                && !target.role.hasReferences()
                 && !References.hasSubselects(session, target.reference.entity())
                 && target.reference.fetches().isEmpty()) {
             return reader.containsLocally(target.key, target.role.tag());
         }
-        Object value = reader.peek(target.key, target.role.tag());
+        Object value =
+                planned == null ? reader.peek(target.key, target.role.tag()) : planned.read(target.role, target.key);
         if (value != null) {
             References.scan(target.reference, value, target.isOneOfMany(), session, found -> add(found, target));
         }

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.read;
 
 import io.concordcache.hibernate.compat.ModelInternals;
 import io.concordcache.hibernate.mapping.Role;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -24,6 +25,8 @@ import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.sql.results.graph.FetchOptions;
+import org.hibernate.type.CompositeType;
+import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the associations in cached state that Hibernate loads one by one after a hit, but would join or batch after a miss. */
@@ -78,6 +81,12 @@ public final class References {
         return ModelInternals.isEntityInCollection(part);
     }
 
+    static boolean hasAssociation(Type type) {
+        return type.isAssociationType()
+                || (type.isComponentType()
+                        && Arrays.stream(((CompositeType) type).getSubtypes()).anyMatch(References::hasAssociation));
+    }
+
     /** Returns whether an entity has lazy collections that Hibernate loads together only if their owners came from one statement. */
     static boolean hasSubselects(SharedSessionContractImplementor session, @Nullable EntityPersister entity) {
         return entity != null && session.getLoadQueryInfluencers().hasSubselectLoadableCollections(entity);
@@ -99,6 +108,9 @@ public final class References {
         EntityPersister entity = owner.entity();
         if (entity != null) {
             CacheEntry entry = (CacheEntry) entity.getCacheEntryStructure().destructure(value, factory);
+            if (entry.isReferenceEntry()) {
+                return;
+            }
             references.scanPart(entity.getIdentifierMapping(), owner.id(), FetchTree.EMPTY);
             references.scanAttributes(
                     factory.getMappingMetamodel().getEntityDescriptor(entry.getSubclass()),
@@ -133,12 +145,18 @@ public final class References {
     }
 
     private void scanPart(ModelPart part, @Nullable Object state, FetchTree fetches) {
-        if (ModelInternals.isBasic(part) || LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(state)) {
+        if (LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(state)) {
+            if (fetches.below(part).isRequired()) {
+                found.accept(new Reference(owner.entity(), owner.collection(), null, FetchTree.EMPTY, owner.path()));
+            }
+            return;
+        }
+        if (ModelInternals.isBasic(part)) {
             return;
         }
         if (state instanceof Object[] parts && part instanceof EmbeddableValuedModelPart embedded) {
             scanAttributes(embedded.getEmbeddableTypeDescriptor(), parts, fetches.below(part));
-        } else if (fetches.joins(part)
+        } else if (fetches.contains(part)
                 || ((isEager(part) || isSubselect(part)) && !owner.isReachedBy(part))) { // a join follows no cycle
             report(part, state, fetches.below(part));
         }

@@ -43,6 +43,9 @@ public final class SessionReads {
     /** A load of several entities in progress, with the ids that have not been prefetched. */
     public record MultiLoad(EntityPersister entity, List<?> ids) {}
 
+    /** A {@code find} with an entity graph or a fetch profile in progress. Its state belongs to the reader. */
+    public interface Find {}
+
     private final SharedSessionContractImplementor session;
     private final LoadQueue queue;
     private final BooleanSupplier isInTransaction;
@@ -53,6 +56,7 @@ public final class SessionReads {
 
     private @Nullable Query query;
     private @Nullable MultiLoad multiLoad;
+    private @Nullable Find find;
     private LoadEventListener.@Nullable LoadType loadType;
     private @Nullable DeferredLoads deferredLoads;
     private long loads;
@@ -125,6 +129,14 @@ public final class SessionReads {
     /** Returns the type of the innermost load by id that is in progress, or null. */
     public LoadEventListener.@Nullable LoadType loadType() {
         return loadType;
+    }
+
+    public @Nullable Find find() {
+        return find;
+    }
+
+    public void setFind(@Nullable Find current) {
+        find = current;
     }
 
     public @Nullable MultiLoad multiLoad() {

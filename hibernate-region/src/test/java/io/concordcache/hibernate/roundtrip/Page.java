@@ -76,7 +76,7 @@ enum Page {
                     cachedQuery(session, "from Loan l join fetch l.book join fetch l.author where l.id.serial", size)),
     FULL_QUERY_WITH_SHALLOW_ASSOCIATION(
             2, 0, (session, size) -> cachedQuery(session, "from Note n join fetch n.book where n.id", size)),
-    FETCH_PROFILE(0, 1, (session, size) -> {
+    FETCH_PROFILE(3, 0, (session, size) -> {
         session.enableFetchProfile("books");
         Shelf shelf = shelf(session, size);
         session.clear();
@@ -86,7 +86,7 @@ enum Page {
         session.enableFetchProfile("authors");
         return shelf(session, size).books.size();
     }),
-    ENTITY_GRAPH(0, 1, (session, size) -> {
+    ENTITY_GRAPH(3, 0, (session, size) -> {
         EntityGraph<Shelf> graph = ((jakarta.persistence.EntityManager) session).createEntityGraph(Shelf.class);
         graph.addAttributeNodes("books");
         Shelf shelf = session.find(Shelf.class, (long) size, Map.of("jakarta.persistence.loadgraph", graph));
