@@ -1,5 +1,8 @@
 package io.concordcache.hibernate.differential;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import io.concordcache.hibernate.LockCanary;
+import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.Deployment.Layout;
 import io.concordcache.hibernate.QuietHibernate;
@@ -43,4 +46,15 @@ class InterleavedTest {
             }
         }
     }
+
+@ParameterizedTest @EnumSource @Tag("one-version")
+void aWeakenedLockIsDetected(LockCanary canary) throws Exception {
+InterleavedModel model = InterleavedModel.UNVERSIONED;
+try (Deployment deployment = new Deployment(Layout.SINGLE_NODE, canary::on);
+InterleavedNodes nodes = new InterleavedNodes(deployment, Interleavings.h2(), model, Mode.PLAIN)) {
+assertThat(Interleavings.findDifference(nodes, model, 0, 200)).hasValueSatisfying(report -> {
+assertThat(report).contains("without a cache: Basket");
+assertThat(report.lines()).hasSizeLessThan(20);
+});
+}}
 }

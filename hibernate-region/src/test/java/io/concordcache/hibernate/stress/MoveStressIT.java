@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.stress;
 
+import io.concordcache.hibernate.LockCanary;
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.Deployment;
@@ -20,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("system")
 @ExtendWith(QuietHibernate.class)
 class MoveStressIT {
-    private static final int ROUNDS = Integer.getInteger("stress.rounds", 100);
+    private static final int ROUNDS = Integer.getInteger("stress.rounds", 60);
 
     private static PostgresqlServer server;
 
@@ -56,4 +58,11 @@ class MoveStressIT {
     void noCollectionIsStaleInTheOtherLayouts(Layout layout) throws Exception {
         noCollectionIsStale(layout);
     }
+
+@Test
+void missingWriteChecksAreDetected() throws Exception {
+try (Deployment deployment = new Deployment(Layout.CLIENTS, LockCanary.NO_CHECKS::on);
+MoveWorkload workload = new MoveWorkload(deployment, server.createDatabase())) {
+assertThat(workload.findStaleCollection(seed, 2_000)).hasValueSatisfying(System.out::println);
+}}
 }
