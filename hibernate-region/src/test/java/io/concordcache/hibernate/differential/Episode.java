@@ -16,6 +16,7 @@ final class Episode {
     private static final int PER_ROUND = 5;
     private static final int FIRST = 1;
     private static final int SECOND = 2;
+    private static final int THIRD = 3;
 
     private final Random random;
     private final List<Class<?>> types;
@@ -29,6 +30,11 @@ final class Episode {
     /** An episode either deletes rows or inserts versioned ones: a row that is inserted again defeats the version check. */
     private final boolean deletes;
 
+    private final boolean startsWithoutRow;
+
+    /** The percentage of statements that need no loaded entity. It varies, so that some episodes combine several. */
+    private final int blindPercent;
+
     private final List<Event> events = new ArrayList<>();
 
     private Episode(InterleavedModel model, Random random) {
@@ -39,6 +45,8 @@ final class Episode {
         node = random.nextInt(2);
         readAll = new Event.ReadAll(random.nextInt(2));
         deletes = chance(65);
+        startsWithoutRow = chance(15);
+        blindPercent = chance(25) ? 45 : 5;
     }
 
     /** Returns a schedule that starts from empty tables. */
@@ -55,17 +63,13 @@ final class Episode {
         for (Class<?> each : types) {
             events.add(new Event.Write(node, false, List.of(step(Operation.INSERT, each, random.nextInt(Step.IDS)))));
         }
+        if (startsWithoutRow) {
+            events.add(new Event.Write(node, false, List.of(step(Operation.DELETE, type, id))));
+        }
         events.add(chance(15) ? new Event.EvictAll(node) : readAll);
         events.add(new Event.Open(FIRST, node, chance(20)));
         List<Step> writes = writes(3);
-        for (Step write : writes) {
-            maybe(
-                    85,
-                    new Call(
-                            FIRST,
-                            chance(50) ? Action.LOAD : Action.LOAD_WITH_ASSOCIATIONS,
-                            step(Operation.FIND, write.type(), write.id())));
-        }
+        writes.forEach(write -> maybe(85, load(FIRST, write)));
         maybe(15, new Call(FIRST, Action.COMMIT_AND_CONTINUE));
         events.addAll(interference(70));
         maybe(15, new Call(FIRST, Action.COMMIT_AND_CONTINUE));
@@ -79,17 +83,43 @@ final class Episode {
         for (Step write : writes) {
             events.add(new Call(FIRST, Action.WRITE, write));
             maybe(60, new Call(FIRST, Action.FLUSH));
+            if (chance(12)) {
+                events.add(new Call(FIRST, Action.COMMIT_AND_CONTINUE));
+                events.add(readAll);
+                events.addAll(interference(50));
+            }
         }
         read(25);
         events.addAll(interference(35));
         read(15);
+        complete();
+        return events;
+    }
+
+    /** At times, another session begins and loads a row during the commit, and writes it afterwards. */
+    private void complete() {
         defer(20, Point.BEFORE_COMMIT, 0);
         defer(15, Point.AFTER_COMMIT, 0);
+        Step late = chance(30) ? write() : null;
+        if (late != null) {
+            Point point = chance(70) ? Point.BEFORE_COMMIT : Point.AFTER_COMMIT;
+            events.add(new Event.Defer(FIRST, point, 0, new Event.Open(THIRD, random.nextInt(2), false)));
+            events.add(new Event.Defer(FIRST, point, 0, load(THIRD, late)));
+        }
         events.add(new Call(FIRST, chance(88) ? Action.COMMIT : Action.ROLLBACK));
         maybe(50, readAll);
         events.add(new Call(SECOND, Action.COMMIT));
         events.add(readAll);
-        return events;
+        if (late != null) {
+            events.addAll(List.of(new Call(THIRD, Action.WRITE, late), new Call(THIRD, Action.COMMIT), readAll));
+        }
+    }
+
+    private Event load(int session, Step write) {
+        return new Call(
+                session,
+                chance(50) ? Action.LOAD : Action.LOAD_WITH_ASSOCIATIONS,
+                step(Operation.FIND, write.type(), write.id()));
     }
 
     private void read(int percent) {
@@ -122,7 +152,7 @@ final class Episode {
 
     private List<Step> writes(int most) {
         return Stream.generate(this::write)
-                .limit(chance(65) ? 1 : 2 + random.nextInt(most - 1))
+                .limit(chance(55) ? 1 : 2 + random.nextInt(most - 1))
                 .toList();
     }
 
@@ -135,16 +165,19 @@ final class Episode {
     private Operation operation(Class<?> written) {
         boolean isVersioned =
                 Attributes.fields(written).stream().anyMatch(field -> field.isAnnotationPresent(Version.class));
+        if (chance(startsWithoutRow ? 45 : 12) && !(isVersioned && deletes)) {
+            return chance(75) ? Operation.INSERT : Operation.MERGE;
+        }
         if (deletes && chance(30)) {
-            return chance(70) ? Operation.DELETE : chance(70) ? Operation.DELETE_REFERENCE : Operation.BULK_DELETE;
+            return chance(2 * blindPercent)
+                    ? Step.pick(List.of(Operation.DELETE_REFERENCE, Operation.BULK_DELETE), random)
+                    : Operation.DELETE;
         }
-        if (chance(20) && !(isVersioned && deletes)) {
-            return chance(70) ? Operation.INSERT : Operation.MERGE;
+        if (chance(blindPercent) && !isVersioned) {
+            return Operation.BULK_UPDATE;
         }
-        if (chance(10)) {
-            return Step.pick(
-                    List.of(Operation.REFRESH, Operation.LOCK, isVersioned ? Operation.LOCK : Operation.BULK_UPDATE),
-                    random);
+        if (chance(8)) {
+            return chance(50) ? Operation.REFRESH : Operation.LOCK;
         }
         return Operation.UPDATE;
     }

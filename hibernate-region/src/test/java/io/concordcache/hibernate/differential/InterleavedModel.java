@@ -18,11 +18,13 @@ enum InterleavedModel {
     TWO_OWNING_SIDES(InterleavingEntities.Harbor.class, InterleavingEntities.Boat.class),
     JOINED_ELEMENTS(
             InterleavingEntities.Garage.class, InterleavingEntities.Truck.class, InterleavingEntities.Vehicle.class),
-CASCADING_TREE(InterleavingEntities.Twig.class),
-UNCACHED_MIDDLE(InterleavingEntities.Estate.class, InterleavingEntities.House.class, InterleavingEntities.Room.class),
-INDEXED_LINKS(InterleavingEntities.Tour.class, InterleavingEntities.Sight.class),
-SECOND_WRITER(InterleavingEntities.Choir.class, InterleavingEntities.Singer.class, InterleavingEntities.SingerRow.class),
-JOIN_TABLE(InterleavingEntities.Desk.class, InterleavingEntities.Clerk.class),
+    CASCADING_TREE(InterleavingEntities.Twig.class),
+    UNCACHED_MIDDLE(
+            InterleavingEntities.Estate.class, InterleavingEntities.House.class, InterleavingEntities.Room.class),
+    INDEXED_LINKS(InterleavingEntities.Tour.class, InterleavingEntities.Sight.class),
+    SECOND_WRITER(
+            InterleavingEntities.Choir.class, InterleavingEntities.Singer.class, InterleavingEntities.SingerRow.class),
+    JOIN_TABLE(InterleavingEntities.Desk.class, InterleavingEntities.Clerk.class),
     SHARED_TABLE(Model.SHARED_TABLE),
     ONE_TO_MANY(Model.ONE_TO_MANY),
     ORDERED(Model.ORDERED),

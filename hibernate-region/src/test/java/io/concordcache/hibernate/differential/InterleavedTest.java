@@ -1,10 +1,10 @@
 package io.concordcache.hibernate.differential;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import io.concordcache.hibernate.LockCanary;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.Deployment.Layout;
+import io.concordcache.hibernate.LockCanary;
 import io.concordcache.hibernate.QuietHibernate;
 import io.concordcache.hibernate.differential.InterleavedNodes.Mode;
 import java.util.List;
@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Interleaved transactions leave nothing stale in the cache. {@link InterleavedIT} has all mappings and more seeds. */
 @Tag("slow")
@@ -47,14 +48,17 @@ class InterleavedTest {
         }
     }
 
-@ParameterizedTest @EnumSource @Tag("one-version")
-void aWeakenedLockIsDetected(LockCanary canary) throws Exception {
-InterleavedModel model = InterleavedModel.UNVERSIONED;
-try (Deployment deployment = new Deployment(Layout.SINGLE_NODE, canary::on);
-InterleavedNodes nodes = new InterleavedNodes(deployment, Interleavings.h2(), model, Mode.PLAIN)) {
-assertThat(Interleavings.findDifference(nodes, model, 0, 200)).hasValueSatisfying(report -> {
-assertThat(report).contains("without a cache: Basket");
-assertThat(report.lines()).hasSizeLessThan(20);
-});
-}}
+    @ParameterizedTest
+    @EnumSource
+    @Tag("one-version")
+    void aWeakenedLockIsDetected(LockCanary canary) throws Exception {
+        InterleavedModel model = InterleavedModel.UNVERSIONED;
+        try (Deployment deployment = new Deployment(Layout.SINGLE_NODE, canary::on);
+                InterleavedNodes nodes = new InterleavedNodes(deployment, Interleavings.h2(), model, Mode.PLAIN)) {
+            assertThat(Interleavings.findDifference(nodes, model, 0, 200)).hasValueSatisfying(report -> {
+                assertThat(report).contains("without a cache: Basket");
+                assertThat(report.lines()).hasSizeLessThan(20);
+            });
+        }
+    }
 }

@@ -1,7 +1,5 @@
 package io.concordcache.hibernate.differential;
 
-import jakarta.persistence.OrderColumn;
-import jakarta.persistence.Table;
 import static org.hibernate.annotations.CacheConcurrencyStrategy.READ_WRITE;
 
 import jakarta.persistence.Embeddable;
@@ -18,6 +16,8 @@ import jakarta.persistence.MappedSuperclass;
 import jakarta.persistence.MapsId;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OrderBy;
+import jakarta.persistence.OrderColumn;
+import jakarta.persistence.Table;
 import jakarta.persistence.Version;
 import java.io.Serializable;
 import java.util.ArrayList;
@@ -330,72 +330,88 @@ final class InterleavingEntities {
         Garage garage;
     }
 
-@Entity(name = "Twig")
-@Cache(usage = READ_WRITE, region = SHARED)
-static class Twig extends Row {
-@ManyToOne(fetch = FetchType.LAZY) @OnDelete(action = OnDeleteAction.CASCADE)
-Twig twig;
+    @Entity(name = "Twig")
+    @Cache(usage = READ_WRITE, region = SHARED)
+    static class Twig extends Row {
+        @ManyToOne(fetch = FetchType.LAZY)
+        @OnDelete(action = OnDeleteAction.CASCADE)
+        Twig twig;
 
-@OneToMany(mappedBy = "twig") 
-@Cache(usage = READ_WRITE, region = SHARED)
-Set<Twig> twigs = new HashSet<>();}
+        @OneToMany(mappedBy = "twig")
+        @Cache(usage = READ_WRITE, region = SHARED)
+        Set<Twig> twigs = new HashSet<>();
+    }
 
-@Entity(name = "Estate")
-static class Estate extends Row {
-@OneToMany(mappedBy = "estate") 
-@Cache(usage = READ_WRITE, region = SHARED)
-Set<House> houses = new HashSet<>();}
+    @Entity(name = "Estate")
+    static class Estate extends Row {
+        @OneToMany(mappedBy = "estate")
+        @Cache(usage = READ_WRITE, region = SHARED)
+        Set<House> houses = new HashSet<>();
+    }
 
-@Entity(name = "House")
-static class House extends Row {
-@ManyToOne(fetch = FetchType.LAZY) @OnDelete(action = OnDeleteAction.CASCADE)
-Estate estate;}
+    @Entity(name = "House")
+    static class House extends Row {
+        @ManyToOne(fetch = FetchType.LAZY)
+        @OnDelete(action = OnDeleteAction.CASCADE)
+        Estate estate;
+    }
 
-@Entity(name = "Room")
-@Cache(usage = READ_WRITE, region = SHARED)
-static class Room extends Row {
-@ManyToOne(fetch = FetchType.LAZY) @OnDelete(action = OnDeleteAction.CASCADE)
-House house;}
+    @Entity(name = "Room")
+    @Cache(usage = READ_WRITE, region = SHARED)
+    static class Room extends Row {
+        @ManyToOne(fetch = FetchType.LAZY)
+        @OnDelete(action = OnDeleteAction.CASCADE)
+        House house;
+    }
 
-@Entity(name = "Tour")
-@Cache(usage = READ_WRITE, region = SHARED)
-static class Tour extends Row {
-@ManyToMany @OrderColumn
-@Cache(usage = READ_WRITE, region = SHARED)
-List<Sight> sights = new ArrayList<>();}
+    @Entity(name = "Tour")
+    @Cache(usage = READ_WRITE, region = SHARED)
+    static class Tour extends Row {
+        @ManyToMany
+        @OrderColumn
+        @Cache(usage = READ_WRITE, region = SHARED)
+        List<Sight> sights = new ArrayList<>();
+    }
 
-@Entity(name = "Sight")
-@Cache(usage = READ_WRITE, region = SHARED)
-static class Sight extends Row {
-@ManyToMany(mappedBy = "sights")
-@Cache(usage = READ_WRITE, region = SHARED)
-Set<Tour> tours = new HashSet<>();}
+    @Entity(name = "Sight")
+    @Cache(usage = READ_WRITE, region = SHARED)
+    static class Sight extends Row {
+        @ManyToMany(mappedBy = "sights")
+        @Cache(usage = READ_WRITE, region = SHARED)
+        Set<Tour> tours = new HashSet<>();
+    }
 
-@Entity(name = "Choir")
-@Cache(usage = READ_WRITE, region = SHARED)
-static class Choir extends Row {
-@OneToMany(mappedBy = "choir") @SQLRestriction("amount > 1")
-@Cache(usage = READ_WRITE, region = SHARED)
-Set<Singer> singers = new HashSet<>();}
+    @Entity(name = "Choir")
+    @Cache(usage = READ_WRITE, region = SHARED)
+    static class Choir extends Row {
+        @OneToMany(mappedBy = "choir")
+        @SQLRestriction("amount > 1")
+        @Cache(usage = READ_WRITE, region = SHARED)
+        Set<Singer> singers = new HashSet<>();
+    }
 
-@Entity(name = "Singer")
-@Cache(usage = READ_WRITE, region = SHARED)
-@Table(name = "singer")
-static class Singer extends Row {
-@Version int version;
+    @Entity(name = "Singer")
+    @Cache(usage = READ_WRITE, region = SHARED)
+    @Table(name = "singer")
+    static class Singer extends Row {
+        @Version
+        int version;
 
-@ManyToOne(fetch = FetchType.LAZY) 
-Choir choir;}
+        @ManyToOne(fetch = FetchType.LAZY)
+        Choir choir;
+    }
 
-/** Moves a singer without changing the version. */
-@Entity(name = "SingerRow")
-@Cache(usage = READ_WRITE, region = SHARED)
-@Table(name = "singer") @DynamicUpdate
-static class SingerRow extends Row {
-@ManyToOne(fetch = FetchType.LAZY) 
-Choir choir;}
+    /** Moves a singer without changing the version. */
+    @Entity(name = "SingerRow")
+    @Cache(usage = READ_WRITE, region = SHARED)
+    @Table(name = "singer")
+    @DynamicUpdate
+    static class SingerRow extends Row {
+        @ManyToOne(fetch = FetchType.LAZY)
+        Choir choir;
+    }
 
-@Entity(name = "Desk")
+    @Entity(name = "Desk")
     @Cache(usage = READ_WRITE, region = SHARED)
     static class Desk extends Row {
         @OneToMany(mappedBy = "desk")

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,6 +19,9 @@ import org.hibernate.SharedSessionContract;
 
 /** Runs one schedule up to its first wrong answer. Only one thread runs at a time. */
 final class ScheduleRunner {
+    private static final Set<Operation> NEED_NO_ROW =
+            Set.of(Operation.INSERT, Operation.BULK_UPDATE, Operation.BULK_DELETE);
+
     private final InterleavedNodes nodes;
     private final Map<Integer, OpenSession> sessions = new HashMap<>();
 
@@ -124,7 +128,7 @@ final class ScheduleRunner {
             case LOAD -> open.steps.keep(call.step());
             case LOAD_WITH_ASSOCIATIONS ->
                 Attributes.print(open.steps.keep(call.step()), open.session instanceof Session ? 1 : 0);
-            case WRITE -> write(open.steps, call.step());
+            case WRITE -> write(open, call.step());
             case FLUSH -> flush(open);
             case READ_ALL -> {
                 flush(open);
@@ -140,10 +144,12 @@ final class ScheduleRunner {
         }
     }
 
-    private static void write(ScriptRunner steps, Step step) {
+    private static void write(OpenSession open, Step step) {
         try {
-            if (step.operation() == Operation.INSERT || steps.keep(step) != null) {
-                steps.apply(step);
+            if (step.operation() == Operation.DELETE_REFERENCE && open.session instanceof Session stateful) {
+                stateful.remove(stateful.getReference(step.type(), step.key()));
+            } else if (NEED_NO_ROW.contains(step.operation()) || open.steps.keep(step) != null) {
+                open.steps.apply(step);
             }
         } catch (ReflectiveOperationException e) {
             throw new IllegalArgumentException(e);

@@ -1,11 +1,10 @@
 package io.concordcache.hibernate.stress;
 
-import io.concordcache.hibernate.LockCanary;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.Deployment.Layout;
+import io.concordcache.hibernate.LockCanary;
 import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.QuietHibernate;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,10 +59,11 @@ class MoveStressIT {
         noCollectionIsStale(layout);
     }
 
-@Test
-void missingWriteChecksAreDetected() throws Exception {
-try (Deployment deployment = new Deployment(Layout.CLIENTS, LockCanary.NO_CHECKS::on);
-MoveWorkload workload = new MoveWorkload(deployment, server.createDatabase())) {
-assertThat(workload.findStaleCollection(seed, 2_000)).hasValueSatisfying(System.out::println);
-}}
+    @Test
+    void missingWriteChecksAreDetected() throws Exception {
+        try (Deployment deployment = new Deployment(Layout.CLIENTS, LockCanary.NO_CHECKS::on);
+                MoveWorkload workload = new MoveWorkload(deployment, server.createDatabase())) {
+            assertThat(workload.findStaleCollection(seed, 2_000)).hasValueSatisfying(System.out::println);
+        }
+    }
 }
