@@ -351,7 +351,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         lock(session, key); // usually already locked
     }
 
-    /** Hibernate also names roles that do not read what an HQL statement changes. A native statement may change more than it declares. */
+    /** Hibernate also names roles that do not read what an HQL update changes. A native statement may change more than it declares. */
     @Override
     public final void removeAll(SharedSessionContractImplementor session) {
         TransactionSync.of(session).locks().recordWrite();
@@ -360,6 +360,8 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             lockOwned(session, role.name());
         } else if (role.kind() == Role.Kind.ENTITY) {
             lockAll(session);
+        } else {
+            TransactionSync.of(session).locks().rows().announce(handle());
         }
         if (!session.isEventSource()) {
             // A stateless session does not report the tables that a bulk statement changes.

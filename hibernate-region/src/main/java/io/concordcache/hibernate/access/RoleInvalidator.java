@@ -3,6 +3,7 @@ package io.concordcache.hibernate.access;
 import io.concordcache.hibernate.codec.IdSpellings;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
@@ -23,6 +24,7 @@ public final class RoleInvalidator {
     private final Role role;
     private final RoleHandle handle;
     private final boolean hasTenants;
+    private final boolean hasMarkers;
     private final boolean hasAmbiguousKeys;
 
     RoleInvalidator(BaseRegion region, Role role) {
@@ -36,6 +38,11 @@ public final class RoleInvalidator {
                         .equals(region.getName()));
         handle = new RoleHandle(region, role.label(), context.keys().prefix(role), isAlone);
         hasTenants = CacheMapping.hasTenants(context.sessionFactory());
+        DependencyGraph graph = context.mapping().graph();
+        hasMarkers = role.kind() != Role.Kind.NATURAL_ID
+                && graph.tables().stream()
+                        .flatMap(table -> graph.dependenciesOn(table).stream())
+                        .anyMatch(each -> each.role().equals(role) && each.hasMarkers());
         hasAmbiguousKeys = context.mapping().limitations().hasAmbiguousKeys(role);
     }
 
@@ -67,14 +74,21 @@ public final class RoleInvalidator {
 
     /** Locks the entries of a disassembled identifier. */
     public void lockId(SharedSessionContractImplementor session, Object parts) {
+        List<Object> spellings = spellings(parts);
+        if (spellings.isEmpty() || isShared(session)) {
+            lockIdOfAllTenants(session, parts);
+        } else {
+            TransactionSync.of(session).locks().lockUnreported(handle, keysOf(session, spellings));
+        }
+    }
+
+    public void lockIdOfAllTenants(SharedSessionContractImplementor session, Object parts) {
         SessionLocks locks = TransactionSync.of(session).locks();
         List<Object> spellings = spellings(parts);
         if (spellings.isEmpty()) {
             locks.lockAll(handle, ClearCause.AMBIGUOUS_ID);
-        } else if (isShared(session)) {
-            locks.lockPart(handle, ofAllTenants(spellings));
         } else {
-            locks.lockUnreported(handle, keysOf(session, spellings));
+            locks.lockPart(handle, ofAllTenants(spellings));
         }
     }
 
@@ -86,6 +100,10 @@ public final class RoleInvalidator {
 
     /** Hibernate evicts single natural ids only for a delete, which also locks them. */
     void evict(RegionKey key) {
+        if (hasMarkers) {
+            handle.region()
+                    .invalidate(handle.marker()); // a session may still hold a row from before the outside change
+        }
         List<Object> spellings = spellings(key.parts());
         if (role.kind() == Role.Kind.NATURAL_ID || !(hasTenants || hasAmbiguousKeys)) {
             handle.region().invalidate(key.bytes());

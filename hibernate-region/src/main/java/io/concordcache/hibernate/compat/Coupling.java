@@ -69,6 +69,8 @@ enum Coupling {
     OPERATION_TABLE_DESCRIPTOR(Need.GRAPH_FLUSH, "action.queue.spi.plan.FlushOperation#getMutatingTableDescriptor/0"),
     OPERATION_STATEMENT(Need.GRAPH_FLUSH, "action.queue.spi.plan.FlushOperation#getJdbcOperation/0"),
     OPERATION_BIND_PLAN(Need.GRAPH_FLUSH, "action.queue.spi.plan.FlushOperation#getBindPlan/0"),
+    INSERTED_STATE(Need.GRAPH_FLUSH, "action.internal.AbstractEntityInsertAction#state"),
+    UPDATED_STATE(Need.GRAPH_FLUSH, "action.internal.EntityUpdateAction#state"),
     BIND_VALUES(Need.GRAPH_FLUSH, "action.queue.spi.bind.BindPlan#bindValues/3"),
     NEW_BINDINGS(Need.GRAPH_FLUSH, "action.queue.spi.bind.JdbcValueBindings#new/2"),
     BINDING_GROUP(Need.GRAPH_FLUSH, "action.queue.spi.bind.JdbcValueBindings#getBindingGroup/0"),

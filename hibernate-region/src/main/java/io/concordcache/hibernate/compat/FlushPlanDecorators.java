@@ -86,7 +86,7 @@ public final class FlushPlanDecorators {
                 EntityAction write = (EntityAction) Objects.requireNonNull(Members.get(action, arguments[0]));
                 report(
                         Objects.requireNonNull(Members.get(session, arguments[0])),
-                        new Mutation(entity, type, tables, write.getInstance(), new PlannedStatements(write.getId())));
+                        new Mutation(entity, type, tables, write.getInstance(), new PlannedStatements(write)));
             }
             return invocation.proceed();
         });
@@ -122,7 +122,19 @@ public final class FlushPlanDecorators {
         });
     }
 
-    private record PlannedStatements(@Nullable Object id) implements Mutation.Statements {
+    private record PlannedStatements(EntityAction action) implements Mutation.Statements {
+        @Override
+        public @Nullable Object id() {
+            return action.getId();
+        }
+
+        @Override
+        public Object @Nullable [] state() {
+            Coupling state =
+                    Coupling.INSERTED_STATE.isMemberOf(action) ? Coupling.INSERTED_STATE : Coupling.UPDATED_STATE;
+            return state.isMemberOf(action) ? (Object[]) state.getOrNull(action) : null;
+        }
+
         @Override
         public @Nullable BoundValues values(String table) {
             return null;

@@ -30,6 +30,11 @@ public record Mutation(
             return null;
         }
 
+        /** Returns the state that the entity will be written with, if no parameters are bound yet; otherwise null. */
+        default Object @Nullable [] state() {
+            return null;
+        }
+
         /** Sends the batched statements of other kinds, as Hibernate is about to. Returns false if some will still precede this mutation. */
         default boolean executeEarlier() {
             return false;

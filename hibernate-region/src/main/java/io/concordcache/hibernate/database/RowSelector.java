@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.KeyShape;
 import io.concordcache.hibernate.mapping.MappedTable;
 import io.concordcache.raft.log.Log;
@@ -23,6 +24,7 @@ import org.hibernate.engine.jdbc.spi.JdbcCoordinator;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.exception.SQLGrammarException;
 import org.hibernate.type.BasicType;
+import org.hibernate.type.SqlTypes;
 import org.hibernate.type.descriptor.ValueBinder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -104,6 +106,25 @@ public final class RowSelector {
                 || String.valueOf(e.getSQLState()).matches("42...|90096|S0005");
     }
 
+    /** PostgreSQL assigns a parameter of another type to a column, but does not compare them. */
+    public boolean canCompare(
+            DatabaseSchema schema, MappedTable table, String column, SharedSessionContractImplementor session) {
+        if (!canSelect(schema, table, column)) {
+            return false;
+        }
+        int actual = schema.columns()
+                .getOrDefault(table.name() + "." + column, ColumnType.UNKNOWN)
+                .code();
+        int mapped = typed(table, column).type().getJdbcType().getJdbcTypeCode();
+        return !SessionInternals.abortsOnError(session)
+                || (SqlTypes.isNumericType(actual) == SqlTypes.isNumericType(mapped)
+                        && SqlTypes.isCharacterType(actual) == SqlTypes.isCharacterType(mapped));
+    }
+
+    public static boolean mayBePadded(@Nullable Object value) {
+        return value instanceof String text && text.endsWith(" ");
+    }
+
     private static String condition(MappedTable table, List<String> columns, int examples) {
         if (columns.size() == 1 && examples > 1) {
             return typed(table, columns.get(0)).sqlName() + " in ("
@@ -150,7 +171,7 @@ public final class RowSelector {
                             .type()
                             .getJdbcValueExtractor()
                             .extract(found, i + 1, session);
-                    if (!(value instanceof Date || (value instanceof String text && text.endsWith(" ")))) {
+                    if (!(value instanceof Date || mayBePadded(value))) {
                         values.put(columns.get(i), value);
                     }
                 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /** Derives the {@link Dependency dependencies} of all roles from a mapping. SQL fragments are split into words; only a {@link Correlation} is parsed. */
 final class DependencyAnalyzer {
     private static final Pattern ALL_COLUMNS = Pattern.compile("(?i)(?:select|,|\\.)\\s*\\*");
+
+    private static final Pattern SOURCE = Pattern.compile("(?i)\\b(?:from|join)\\s+([^\\s(),]+)");
+    private static final Set<Class<?>> EXACT_TYPES = Set.of(Long.class, Integer.class, Short.class, UUID.class);
 
     private final Metadata metadata;
     private final Set<String> tables;
@@ -172,7 +176,7 @@ final class DependencyAnalyzer {
                         role,
                         Use.ELEMENTS,
                         Bindings.name(table),
-                        criteria,
+                        hasUnknownSource(sql + " " + Bindings.restrictions(element)) ? null : criteria,
                         keyInRowOf(element, table, collection.getKey().getTable(), key),
                         hasReliableOwner(collection, element))));
         addSubqueries(
@@ -272,12 +276,37 @@ final class DependencyAnalyzer {
             return;
         }
         Correlation.in(sql).stream()
-                .filter(each -> tables.contains(each.table()))
+                .filter(this::comparesExactly)
                 .flatMap(each -> Stream.ofNullable(keysOf.apply(each))
                         .map(keys -> new Dependency(role, Use.SUBQUERY, each.table(), columnsOf(sql), keys)))
                 .min(Comparator.comparing(
                         each -> Objects.requireNonNull(each.keys()).referrers() != null))
                 .ifPresentOrElse(dependencies::add, () -> addSubqueries(role, sql, Set.of()));
+    }
+
+    /** Returns false if the subquery's column may round, pad or ignore case, unlike the key. */
+    private boolean comparesExactly(Correlation equality) {
+        return metadata.collectTableMappings().stream()
+                .filter(table -> Bindings.name(table).equals(equality.table()))
+                .flatMap(table -> table.getColumns().stream())
+                .filter(column -> Bindings.name(column).equals(equality.column())
+                        && column.getValue() != null
+                        && Bindings.isPlain(column))
+                .anyMatch(column -> Bindings.columnTypes(metadata, column.getValue()).stream()
+                        .<Class<?>>map(type -> type.getJdbcJavaType().getJavaTypeClass())
+                        .allMatch(type -> EXACT_TYPES.contains(type)
+                                || (type == String.class
+                                        && column.getCollation() == null
+                                        && Objects.toString(column.getSqlType(), "text")
+                                                .matches("(?i)text|n?varchar2?\\([^)]*\\)"))));
+    }
+
+    /** Returns whether SQL selects from something that is not mapped, such as a view of a mapped table. */
+    private boolean hasUnknownSource(String sql) {
+        return SqlNames.words(sql).contains("select")
+                && SOURCE.matcher(sql)
+                        .results()
+                        .anyMatch(source -> !tables.contains(SqlNames.normalize(source.group(1))));
     }
 
     private static @Nullable Set<String> columnsOf(String query) {

@@ -22,12 +22,14 @@ import org.hibernate.type.descriptor.converter.spi.JpaAttributeConverter;
  * Where a concrete entity class stores its state. Names are {@linkplain SqlNames normalized}.
  *
  * @param attributes by table and column
+ * @param backReferences likewise the owners of collections with a mandatory join column, which only the state of an insert has
  * @param keys the identifier's columns, by table
  * @param mapped the columns in all tables
  * @param writesAnyColumn whether an update may change other columns than those it has parameters for
  */
 public record EntityLayout(
         Map<String, Map<String, Attribute>> attributes,
+        Map<String, Map<String, Attribute>> backReferences,
         Map<String, List<String>> keys,
         Set<String> mapped,
         boolean writesAnyColumn,
@@ -44,11 +46,12 @@ public record EntityLayout(
 
     static EntityLayout of(Metadata metadata, PersistentClass entity) {
         Map<String, Map<String, Attribute>> attributes = new HashMap<>();
+        Map<String, Map<String, Attribute>> backReferences = new HashMap<>();
         List<Property> properties = entity.getPropertyClosure();
         for (int i = 0; i < properties.size(); i++) {
             Property property = properties.get(i);
             Value value = property.getValue();
-            if (property.isSynthetic() || value == entity.getIdentifierMapper()) {
+            if ((property.isSynthetic() && !property.isBackRef()) || value == entity.getIdentifierMapper()) {
                 continue;
             }
             for (Value leaf : Bindings.leaves(value).toList()) {
@@ -58,11 +61,11 @@ public record EntityLayout(
                                 && leaf.hasAnyInsertableColumns()
                                 && property.getValueGeneratorCreator() == null,
                         ModelInternals.isUpdatable(property) && leaf.hasAnyUpdatableColumns(),
-                        isLossy(leaf),
+                        isLossy(leaf) || followsMutableKey(metadata, leaf),
                         mayHideTarget(metadata, leaf));
                 leaf.getSelectables().stream()
                         .filter(Column.class::isInstance)
-                        .forEach(column -> attributes
+                        .forEach(column -> (property.isBackRef() ? backReferences : attributes)
                                 .computeIfAbsent(
                                         Bindings.name(Bindings.tableOf(entity, leaf)), table -> new HashMap<>())
                                 .merge(
@@ -80,6 +83,7 @@ public record EntityLayout(
                 || entity.getJoinClosure().stream().anyMatch(join -> join.getCustomSQLUpdate() != null);
         return new EntityLayout(
                 attributes,
+                backReferences,
                 keys,
                 Bindings.columns(Bindings.values(entity)),
                 hasCustomUpdate || ModelInternals.endOfValidityColumn(entity.getRootClass()) != null,
@@ -96,6 +100,14 @@ public record EntityLayout(
                                         .getJavaTypeClass()
                                         .getName()
                                         .startsWith("org.hibernate.")));
+    }
+
+    /** The state holds the target itself, whose unique key may have changed since. */
+    private static boolean followsMutableKey(Metadata metadata, Value value) {
+        Value referenced = value instanceof ManyToOne key && !key.isReferenceToPrimaryKey()
+                ? Bindings.referenced(metadata, value)
+                : null;
+        return referenced != null && referenced.hasAnyUpdatableColumns();
     }
 
     private static boolean mayHideTarget(Metadata metadata, Value value) {

@@ -41,6 +41,9 @@ public final class MappedTable {
     private final Set<String> transformed = new HashSet<>();
     private final Set<String> joinColumns = new HashSet<>();
     private final Set<String> generated = new HashSet<>();
+    private final Set<String> unbound = new HashSet<>();
+    private final Set<String> written = new HashSet<>();
+    private final Set<String> readOnly = new HashSet<>();
 
     /** The root entities and collections that update each column. */
     private final Map<String, Set<String>> writers = new HashMap<>();
@@ -68,6 +71,17 @@ public final class MappedTable {
                         .forEach((table, key) -> of.apply(table).addKey(metadata, root, key)));
         for (PersistentClass entity : metadata.getEntityBindings()) {
             EntityPersister persister = factory.getMappingMetamodel().getEntityDescriptor(entity.getEntityName());
+            MappedTable own = of.apply(entity.getTable());
+            own.addCustomSql(entity.getCustomSQLInsert(), entity.getCustomSQLUpdate(), entity.getCustomSQLDelete());
+            entity.getJoins()
+                    .forEach(join -> of.apply(join.getTable())
+                            .addCustomSql(
+                                    join.getCustomSQLInsert(), join.getCustomSQLUpdate(), join.getCustomSQLDelete()));
+            if (entity.getDiscriminator() != null
+                    && !entity.getDiscriminator().hasFormula()
+                    && entity.isDiscriminatorInsertable()) {
+                own.unbound.addAll(Bindings.columns(Stream.of(entity.getDiscriminator())));
+            }
             for (Property property : entity.getPropertyClosure()) {
                 if (!property.isSynthetic()
                         && !property.getValue().getSelectables().isEmpty()) {
@@ -83,13 +97,23 @@ public final class MappedTable {
                         .forEach(table -> of.apply(table).addCollection(metadata, collection));
             }
         }
+        all.values().forEach(table -> Stream.of(table.written, table.unbound).forEach(table.readOnly::removeAll));
         return all;
+    }
+
+    private void addCustomSql(@Nullable String... statements) {
+        for (String sql : statements) {
+            if (sql != null) {
+                unbound.addAll(Assignments.computedBy(sql));
+            }
+        }
     }
 
     private void addKey(Metadata metadata, RootClass entity, Value key) {
         roles.add(new Role(Role.Kind.ENTITY, entity.getEntityName()));
         addTypes(metadata, key);
         hasOnlyLinks = false;
+        written.addAll(Bindings.columns(Stream.of(key)));
         if (rowKey.isEmpty()) {
             rowKey = Bindings.keyColumns(key).stream().sorted().toList();
         }
@@ -97,6 +121,12 @@ public final class MappedTable {
 
     private void addAttribute(Metadata metadata, EntityPersister entity, Property property) {
         addTypes(metadata, property.getValue());
+        Bindings.leaves(property.getValue()).filter(leaf -> !leaf.hasFormula()).forEach(leaf -> {
+            boolean isWritten = (property.isInsertable() && leaf.hasAnyInsertableColumns())
+                    || (ModelInternals.isUpdatable(property) && leaf.hasAnyUpdatableColumns())
+                    || property.getValueGeneratorCreator() != null;
+            (isWritten ? written : readOnly).addAll(Bindings.columns(Stream.of(leaf)));
+        });
         if (ModelInternals.isUpdatable(property)) {
             addWriter(property.getValue(), entity.getRootEntityName());
         }
@@ -123,6 +153,12 @@ public final class MappedTable {
 
     private void addCollection(Metadata metadata, Collection collection) {
         Bindings.values(collection).forEach(value -> addTypes(metadata, value));
+        written.addAll(Bindings.columns(Bindings.values(collection)));
+        addCustomSql(
+                collection.getCustomSQLInsert(),
+                collection.getCustomSQLUpdate(),
+                collection.getCustomSQLDelete(),
+                collection.getCustomSQLDeleteAll());
         if (!collection.isInverse()) {
             roles.add(new Role(Role.Kind.COLLECTION, collection.getRole()));
         }
@@ -205,6 +241,16 @@ public final class MappedTable {
     /** Returns the columns that any update may change. */
     public Set<String> generated() {
         return generated;
+    }
+
+    /** Returns the mapped columns that nothing writes. The database may maintain them. */
+    public Set<String> readOnly() {
+        return readOnly;
+    }
+
+    /** Returns false if custom SQL or a discriminator gives one of the columns a value that is no parameter. */
+    public boolean storesAsBound(List<String> some) {
+        return some.stream().allMatch(column -> !unbound.contains(column) || rowKey.contains(column));
     }
 
     /** Returns the entities and collections that write the table, whether or not they are cached. */

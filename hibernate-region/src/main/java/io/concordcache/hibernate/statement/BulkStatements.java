@@ -4,14 +4,13 @@ import io.concordcache.hibernate.compat.GeneratedSelect;
 import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.compat.QueryInternals;
 import io.concordcache.hibernate.database.DatabaseSchema;
+import io.concordcache.hibernate.mapping.Assignments;
 import io.concordcache.hibernate.mapping.MappedTable;
-import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.mapping.TableChange;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,9 +25,6 @@ final class BulkStatements {
     private static final Pattern SELECT = Pattern.compile("(?i)\\s*\\(*\\s*select\\b");
     private static final Pattern EMBEDDED_WRITE = Pattern.compile("(?i)[(;\\[] ?(?:insert|update|delete|merge) ");
     private static final Pattern INSERT_OR_UPDATE = Pattern.compile("(?i)\\s*(?:insert\\s+into|update)\\b");
-
-    private static final Pattern SET_CLAUSE =
-            Pattern.compile("(?i) ?update \\S+(?: (?:as )?\\w+)? set (.*?)(?: where .*)?");
 
     private BulkStatements() {}
 
@@ -58,28 +54,22 @@ final class BulkStatements {
                     new TableChange(table.name(), MutationType.UPDATE, null),
                     new TableChange(table.name(), MutationType.DELETE, null));
         }
-        Set<String> columns =
-                QueryInternals.isNativeMutation(statement) ? new HashSet<>() : assignedColumns(code(statement));
+        Set<String> columns = QueryInternals.isNativeMutation(statement)
+                ? new HashSet<>()
+                : new HashSet<>(Assignments.ofUpdate(code(statement)).keySet());
         // A column that no mapping updates may be an identifier, a discriminator or a tenant, which replaces the row.
         boolean isKnown = !columns.isEmpty()
                 && columns.stream()
                         .noneMatch(column -> table.writersOf(column).isEmpty()
                                 || table.rowKey().contains(column));
         columns.addAll(table.generated());
+        columns.addAll(table.readOnly());
         columns.addAll(schema.computed().getOrDefault(table.name(), Set.of()));
         return List.of(new TableChange(table.name(), MutationType.UPDATE, isKnown ? columns : null));
     }
 
-    /** For another form than {@code update t set a = ..., b = ...}, returns nothing or text that names no column. */
-    private static Set<String> assignedColumns(String sql) {
-        Set<String> columns = new HashSet<>();
-        Matcher set = SET_CLAUSE.matcher(SqlNames.topLevel(sql));
-        if (set.matches()) {
-            for (String assignment : set.group(1).split(",", -1)) {
-                columns.add(SqlNames.normalize(assignment.split("=", 2)[0].strip()));
-            }
-        }
-        return columns;
+    static boolean isPlainUpdate(JdbcOperationQuery statement) {
+        return !Assignments.ofUpdate(code(statement)).isEmpty();
     }
 
     private static boolean mayDelete(JdbcOperationQuery statement) {

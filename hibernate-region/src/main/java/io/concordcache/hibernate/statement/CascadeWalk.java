@@ -7,6 +7,10 @@ import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.hibernate.store.RoleLock;
+import io.concordcache.hibernate.transaction.ConflictCheck;
+import io.concordcache.hibernate.transaction.RowSnapshot;
+import io.concordcache.hibernate.transaction.SessionLocks;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -43,7 +47,7 @@ final class CascadeWalk {
                 .distinct()
                 .filter(role -> !context.locks().isCleared(role))
                 .toList();
-        if (below.isEmpty()) {
+        if (below.isEmpty() || lockIfOverwritten(cause, rule, below)) {
             return;
         }
         path.push(rule);
@@ -67,6 +71,31 @@ final class CascadeWalk {
         } finally {
             path.pop();
         }
+    }
+
+    /** Returns true for an update that writes back the referenced value. It cascades only if another transaction has changed that, and so cleared the roles. */
+    private boolean lockIfOverwritten(RowWrite cause, Cascade rule, List<RoleHandle> below) {
+        Set<String> referenced = cause.updatedAmong(rule.cause().columns());
+        EntityRow entity = cause.entity();
+        RowSnapshot snapshot = entity == null ? null : entity.snapshot();
+        SessionLocks locks = context.locks();
+        if (referenced == null
+                || entity == null
+                || snapshot == null
+                || !locks.rows().isAfterRollbacks(snapshot.since())
+                || context.cache().settings().sqlChanges().isEnabled()
+                || !referenced.stream()
+                        .allMatch(column -> entity.loaded(referenced).agrees(cause.assigned(), column))) {
+            return false;
+        }
+        long since = snapshot.since();
+        for (RoleHandle role : below) {
+            locks.lockOnConflict(List.of(new ConflictCheck(role, role.marker(), since)), role, since, () -> {
+                locks.lockPart(role, RoleLock.storedSince(since));
+                locks.lockUnreported(role, List.of(role.marker()));
+            });
+        }
+        return true;
     }
 
     private Stream<Dependency> readersOf(TableChange change) {

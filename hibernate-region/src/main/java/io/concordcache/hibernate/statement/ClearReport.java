@@ -97,11 +97,13 @@ public final class ClearReport {
                     role,
                     write + " by a subquery or @Synchronize",
                     "Use a formula on one table, as in 'from child c where c.parent_id = id', or store the result in a column");
-        } else if (keys == null || mapping.keyShape(role) == null) {
+        } else if (keys == null
+                || mapping.keyShape(role) == null
+                || !mapping.table(dependency.table()).storesAsBound(keys.columns())) {
             add(
                     role,
                     write + ", because no plain columns lead to its key",
-                    "Join by identifiers, without formulas, column transformers, composite user types or TABLE_PER_CLASS");
+                    "Join by identifiers, without formulas, custom SQL, column transformers, composite user types or TABLE_PER_CLASS");
         } else if (mapping.isPerTenant(role) && !writers.stream().allMatch(mapping::isPerTenant)) {
             add(role, write + ", which all tenants share", "If that is frequent, do not cache the role");
         } else if (keys.referrers() != null && !isSelectable(keys.referrers().table(), schema)) {
@@ -123,8 +125,8 @@ public final class ClearReport {
         boolean isNoticed = (!rowKey.isEmpty() && foreignKey.containsAll(rowKey))
                 || (context.settings().onUnavailable() == LockFailurePolicy.FAIL
                         && !PathChecks.witnesses(context, child, foreignKey).isEmpty());
-        String write = (referenced == null ? "a delete from " : "an update of ") + parent.name()
-                + ", which cascades to " + child;
+        String write = (referenced == null ? "a delete from " : "a change of " + String.join(", ", referenced) + " in ")
+                + parent.name() + ", which cascades to " + child;
         for (TableChange change : cascades.closureOf(rule.effect())) {
             for (Dependency reader : mapping.graph().dependenciesOn(change.table())) {
                 if (!reader.isAffectedBy(change)) {
@@ -134,7 +136,9 @@ public final class ClearReport {
                     add(
                             reader.role(),
                             write,
-                            "Refer to an identifier or a column that is not updatable, with ON DELETE CASCADE or SET NULL");
+                            referenced == null
+                                    ? "Use ON DELETE CASCADE or SET NULL"
+                                    : "If that is frequent, refer to the identifier instead");
                 } else if (!isNoticed && !(change.equals(rule.effect()) && reader.readsAll(foreignKey))) {
                     add(
                             reader.role(),

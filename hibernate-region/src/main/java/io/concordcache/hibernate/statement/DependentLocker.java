@@ -1,12 +1,12 @@
 package io.concordcache.hibernate.statement;
 
 import io.concordcache.hibernate.access.RoleInvalidator;
-import io.concordcache.hibernate.codec.IdSpellings;
 import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.database.RowSelector;
 import io.concordcache.hibernate.database.RowValues;
+import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.KeySource;
-import io.concordcache.hibernate.mapping.MappedTable;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RoleHandle;
@@ -23,7 +23,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +73,9 @@ final class DependentLocker {
         if (keys == null) {
             throw new UnknownKeysException(
                     dependency.use() == Dependency.Use.SUBQUERY ? ClearCause.SUBQUERY : ClearCause.UNKNOWN_KEY);
+        }
+        if (!write.rows().table().storesAsBound(keys.columns())) {
+            throw new UnknownKeysException(ClearCause.UNKNOWN_KEY);
         }
         if (context.crossesTenants(dependency.role())) {
             throw new UnknownKeysException(ClearCause.SHARED_BY_TENANTS);
@@ -126,6 +128,7 @@ final class DependentLocker {
         if (entity == null || dependency.isPerEntry() || !entity.isNew()) {
             return false;
         }
+        locks.rows().recordChange(role);
         if (dependency.use() == Dependency.Use.TARGETS) {
             return true;
         }
@@ -181,11 +184,17 @@ final class DependentLocker {
         View view = Objects.requireNonNullElseGet(
                 remembered(wanted), () -> new View(rows.read(wanted, selector), context.began()));
         if (mayBeRestored) {
-            view.rows.forEach(row -> lockLinkUnlessRestored(row, -1));
+            lockDeletedLinks(view);
         } else if (comparable.isEmpty() || !isUnchanged(view, comparable)) {
             lockBeforeAndAfter(view.rows);
         }
-        lockNewerOnConflict(view.since, view.rows.isEmpty() ? role.marker() : marker()); // an insert locks no marker
+        // A concurrent insert locks no marker, and not always its own entry.
+        boolean mayMissInserts = view.rows.isEmpty() || !rows.isById() || rows.selectedParent() != null;
+        if (mayMissInserts && dependency.isPerEntry() && dependency.role().kind() != Role.Kind.COLLECTION) {
+            locks.lockPart(role, RoleLock.storedSince(view.since));
+        } else {
+            lockNewerOnConflict(view.since, mayMissInserts ? role.marker() : marker());
+        }
         if (!pathChecks.isEmpty()) {
             onConflict(pathChecks, 0, () -> locks.lockAll(role, ClearCause.CASCADE));
         }
@@ -230,8 +239,11 @@ final class DependentLocker {
 
     /** State from an earlier transaction is of no use if all entries stored since then would be locked. */
     private boolean isRecent(long since) {
-        return since >= context.began()
-                || (locks.detectsConflicts() && !isWatched() && !locks.rows().hasChangedEarlier(role));
+        return locks.rows().isAfterRollbacks(since)
+                && (since >= context.began()
+                        || (locks.detectsConflicts()
+                                && !isWatched()
+                                && !locks.rows().hasChangedEarlier(role)));
     }
 
     private void lockBeforeAndAfter(List<RowValues> before) {
@@ -254,6 +266,10 @@ final class DependentLocker {
 
     private void lockReadersOf(Set<List<@Nullable Object>> values) {
         KeySource.Referrers referrers = keys().referrers();
+        if (dependency.use() == Dependency.Use.SUBQUERY
+                && values.stream().flatMap(List::stream).anyMatch(RowSelector::mayBePadded)) {
+            throw new UnknownKeysException(ClearCause.UNKNOWN_KEY);
+        }
         if (referrers == null) {
             values.forEach(this::lockKey);
             return;
@@ -269,8 +285,17 @@ final class DependentLocker {
     }
 
     private void lockKey(List<@Nullable Object> key) {
-        if (hasEntry(key)) {
-            entries.lockId(context.session(), context.toId(dependency.role(), key));
+        if (!hasEntry(key)) {
+            return;
+        }
+        Object id = context.toId(dependency.role(), key);
+        // Neither subqueries nor the database's cascades know of @TenantId.
+        boolean isCascade = write.entity() == null && context.writer().kind() == Role.Kind.ENTITY;
+        if ((isCascade || dependency.use() == Dependency.Use.SUBQUERY)
+                && context.session().getFactory().getDefinedFilterNames().contains(CacheMapping.TENANT_FILTER)) {
+            entries.lockIdOfAllTenants(context.session(), id);
+        } else {
+            entries.lockId(context.session(), id);
         }
     }
 
@@ -284,6 +309,21 @@ final class DependentLocker {
                 && dependency.use() == Dependency.Use.OWNED_ROWS
                 && write.rows().table().hasOnlyLinks()
                 && locks.isDeferred();
+    }
+
+    /** If two transactions rewrite one bag, the second delete may miss the links that the first has restored, which doubles them. */
+    private void lockDeletedLinks(View links) {
+        links.rows.forEach(row -> lockLinkUnlessRestored(row, -1));
+        RowValues owner = write.rows().example();
+        Bytes marker =
+                RowMarkers.of(role, owner, owner.columns().stream().sorted().toList());
+        locks.lockUnreported(role, List.of(marker));
+        onConflict(
+                List.of(
+                        new ConflictCheck(role, marker, links.since),
+                        new ConflictCheck(role, role.marker(), links.since)),
+                links.since,
+                () -> lockBeforeAndAfter(links.rows));
     }
 
     private void lockLinkUnlessRestored(RowValues link, int count) {
@@ -335,23 +375,7 @@ final class DependentLocker {
         }
     }
 
-    /** Returns the marker of the only row, or else that of all rows. Its hash is the same for each Java type and spelling of an identifier. */
     private Bytes marker() {
-        MappedTable table = write.rows().table();
-        RowValues row = write.rows().example();
-        if (table.rowKey().isEmpty() || !row.has(table.rowKey())) {
-            return role.marker();
-        }
-        return role.rowMarker(row.get(table.rowKey()).stream()
-                .map(DependentLocker::canonicalText)
-                .toList()
-                .hashCode());
-    }
-
-    private static String canonicalText(@Nullable Object value) {
-        if (value instanceof Number number) {
-            return Long.toString(number.longValue());
-        }
-        return value instanceof String || value instanceof UUID ? IdSpellings.fold(value.toString()) : "";
+        return RowMarkers.of(role, write.rows().example(), write.rows().table().rowKey());
     }
 }

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.statement;
 
 import io.concordcache.hibernate.compat.ModelInternals;
+import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.database.RowValues;
 import io.concordcache.hibernate.mapping.EntityLayout;
 import io.concordcache.hibernate.mapping.MappedTable;
@@ -13,14 +14,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.hibernate.Hibernate;
-import org.hibernate.engine.spi.Status;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.engine.OptimisticLockStyle;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.spi.Status;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.metamodel.mapping.AttributeMapping;
 import org.hibernate.metamodel.mapping.ModelPart;
@@ -69,9 +71,19 @@ final class EntityRow {
         return RowSnapshot.of(entry);
     }
 
+    boolean isManagedWithVersion() {
+        return entry != null && persister.isVersioned();
+    }
+
     /** Returns whether the transaction has inserted the row, or is about to. */
     boolean isNew() {
-        return entry != null && entry.getId() != null && ((entry.getStatus() == Status.MANAGED && !entry.isExistsInDatabase()) || TransactionSync.of(session).locks().rows().isNewRow(persister.getRootEntityName(), entry.getId()));
+        return entry != null
+                && entry.getId() != null
+                && ((entry.getStatus() == Status.MANAGED && !entry.isExistsInDatabase())
+                        || TransactionSync.of(session)
+                                .locks()
+                                .rows()
+                                .isNewRow(persister.getRootEntityName(), entry.getId()));
     }
 
     /** Returns the identifier of the instance. */
@@ -88,9 +100,14 @@ final class EntityRow {
                 : RowValues.EMPTY;
     }
 
-    /** Returns the values of the instance. */
-    RowValues current(Collection<String> columns) {
-        return entity == null ? RowValues.EMPTY : valuesOf(persister.getValues(entity), columns, attribute -> true);
+    /** Returns the attributes that a statement writes, by column. */
+    Map<String, EntityLayout.Attribute> writtenBy(MutationType type) {
+        Map<String, EntityLayout.Attribute> written = new HashMap<>(attributes());
+        written.values().removeIf(each -> type == MutationType.INSERT ? !each.isInserted() : !each.isUpdated());
+        if (type == MutationType.INSERT) {
+            layout.backReferences().getOrDefault(table.name(), Map.of()).forEach(written::putIfAbsent);
+        }
+        return written;
     }
 
     /** Returns the values that the row had at its {@linkplain #snapshot snapshot}. */
@@ -130,10 +147,17 @@ final class EntityRow {
 
     private RowValues valuesOf(
             @Nullable Object[] state, Collection<String> columns, Predicate<EntityLayout.Attribute> isWanted) {
+        Map<String, EntityLayout.Attribute> wanted = new HashMap<>();
+        columns.forEach(column -> Optional.ofNullable(attributes().get(column))
+                .filter(isWanted)
+                .ifPresent(attribute -> wanted.put(column, attribute)));
+        return valuesOf(state, wanted);
+    }
+
+    RowValues valuesOf(@Nullable Object[] state, Map<String, EntityLayout.Attribute> columns) {
         Map<String, @Nullable Object> values = new HashMap<>();
-        for (String column : columns) {
-            EntityLayout.Attribute attribute = attributes().get(column);
-            if (attribute != null && isWanted.test(attribute) && !table.isTransformed(column)) {
+        columns.forEach((column, attribute) -> {
+            if (!table.isTransformed(column)) {
                 AttributeMapping mapping = persister.getAttributeMapping(attribute.index());
                 Object value = state[attribute.index()];
                 boolean isReference = value != null && ModelInternals.isToOne(mapping);
@@ -155,7 +179,7 @@ final class EntityRow {
                     values.put(column, found.get(0));
                 }
             }
-        }
+        });
         return new RowValues(values);
     }
 

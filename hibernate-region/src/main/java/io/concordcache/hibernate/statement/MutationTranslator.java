@@ -15,7 +15,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -59,13 +58,9 @@ final class MutationTranslator {
         MutationType type = mutation.type();
         Set<String> written = bound != null
                 ? normalize(bound.assigned()).columns()
-                : entity.attributes().entrySet().stream()
-                        .filter(each -> type == MutationType.INSERT
-                                ? each.getValue().isInserted()
-                                : each.getValue().isUpdated())
-                        .map(Map.Entry::getKey)
-                        .collect(Collectors.toSet());
-        RowValues assigned = bound != null ? plain(bound.assigned()) : entity.current(written);
+                : entity.writtenBy(type).keySet();
+        Object[] planned = mutation.statements().state();
+        RowValues assigned = planned != null ? entity.valuesOf(planned, entity.writtenBy(type)) : assigned();
         RowValues where = restrictions().with(entity.id(mutation.statements().id()));
         if (type == MutationType.INSERT) {
             return List.of(insert(entity, written, assigned.with(where)));
@@ -117,6 +112,9 @@ final class MutationTranslator {
                 : assigned.filter(column -> !table.generated().contains(column));
         Set<String> opaque = new HashSet<>(columns);
         opaque.removeAll(known.columns());
+        if (!written.isEmpty() && !entity.isManagedWithVersion()) {
+            columns.addAll(table.readOnly());
+        }
         return new RowWrite(
                 new TableChange(
                         table.name(), MutationType.UPDATE, entity.layout().writesAnyColumn() ? null : columns),
@@ -131,7 +129,7 @@ final class MutationTranslator {
         Set<String> joinColumns = context.mapping().joinColumns(collection.getRole());
         TableChange change =
                 new TableChange(table.name(), joinColumns == null ? mutation.type() : MutationType.UPDATE, joinColumns);
-        RowValues assigned = bound == null ? RowValues.EMPTY : plain(bound.assigned());
+        RowValues assigned = assigned();
         Set<String> opaque = new HashSet<>(
                 bound == null || change.type() == MutationType.INSERT
                         ? table.columns()
@@ -182,6 +180,10 @@ final class MutationTranslator {
                 : table.columns().stream()
                         .filter(column -> schema.defaulted().contains(table.name() + "." + column))
                         .toList();
+    }
+
+    private RowValues assigned() {
+        return bound == null ? RowValues.EMPTY : plain(bound.assigned());
     }
 
     private RowValues restrictions() {

@@ -9,6 +9,7 @@ import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.transaction.ConflictCheck;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
@@ -35,19 +36,26 @@ final class PathChecks {
         for (RowSet step = needsNone ? rows.selectedParent() : rows; step != null; step = step.selectedParent()) {
             if (!step.isById()) {
                 checks.add(checkOf(step));
-coverOwnMoves(step.table().name(), reader);
+                coverOwnMoves(step.table().name(), reader);
             }
         }
-        return checks; }
+        return checks;
+    }
 
-/** The checks do not see the transaction's own moves, so the selects must. */
-private void coverOwnMoves(String table, Dependency reader) {
-  SessionLocks locks = context.locks();
-  if (!locks.detectsConflicts()) { throw new UnknownKeysException(ClearCause.CASCADE); }
-  if (!context.mutation().statements().executeEarlier()) {
-    locks.rows().postpone(() -> { if (locks.rows().hasUpdated(table)) { locks.lockAll(context.cache().handleOf(reader.role()), ClearCause.CASCADE); } });
-  }
-}
+    /** The checks do not see the transaction's own moves, so the selects must. */
+    private void coverOwnMoves(String table, Dependency reader) {
+        SessionLocks locks = context.locks();
+        if (!locks.detectsConflicts()) {
+            throw new UnknownKeysException(ClearCause.CASCADE);
+        }
+        if (!context.mutation().statements().executeEarlier()) {
+            locks.rows().postpone(() -> {
+                if (locks.rows().hasUpdated(table)) {
+                    locks.lockAll(context.cache().handleOf(reader.role()), ClearCause.CASCADE);
+                }
+            });
+        }
+    }
 
     private ConflictCheck checkOf(RowSet step) {
         RowValues example = step.example();
@@ -74,6 +82,8 @@ private void coverOwnMoves(String table, Dependency reader) {
                 .filter(each -> each.role().kind() != Role.Kind.NATURAL_ID
                         && each.readsAll(foreignKey)
                         && !cache.freshness().watches(each.role()))
+                .sorted(Comparator.comparing(
+                        Dependency::isPerEntry)) // a collection changes less often than its elements
                 .toList();
     }
 }

@@ -21,7 +21,9 @@ import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.ClearCause;
+import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.transaction.RowSnapshot;
+import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +75,12 @@ public final class StatementInvalidator implements StatementListener {
     private Runnable beforeBulkStatement(SharedSessionContractImplementor session, JdbcOperationQuery statement) {
         return TransactionSync.of(session).locks().lockForStatement(() -> {
             Set<String> spaces = BulkStatements.writtenSpaces(statement);
+            SessionLocks locks = TransactionSync.of(session).locks();
+            List<RoleHandle> announced = locks.rows().takeAnnounced();
+            if (!BulkStatements.isPlainUpdate(statement)) {
+                announced.forEach(role -> locks.lockAll(
+                        role, ClearCause.BULK_STATEMENT)); // links without a foreign key may lose or find their targets
+            }
             if (spaces.isEmpty()) {
                 clearReaders(session, anyChange(), ClearCause.BULK_STATEMENT);
             }
@@ -125,8 +133,11 @@ public final class StatementInvalidator implements StatementListener {
         String table = SqlNames.normalize(sqlName);
         context.database().beforeWrite(table, session);
         recordChange(session, table);
-        if (mutation.type() == MutationType.UPDATE || context.mapping().joinColumns(write.writer().name()) != null) { write.locks().rows().recordUpdate(table); }
-List<Dependency> unreported = new ArrayList<>();
+        if (mutation.type() == MutationType.UPDATE
+                || context.mapping().joinColumns(write.writer().name()) != null) {
+            write.locks().rows().recordUpdate(table);
+        }
+        List<Dependency> unreported = new ArrayList<>();
         for (Dependency each : context.mapping().graph().dependenciesOn(table)) {
             if (mutation.type() == MutationType.INSERT
                     && each.use() == Dependency.Use.PRIMARY_ROW

@@ -86,7 +86,10 @@ record WriteContext(
                 .filter(isSelectable)
                 .sorted()
                 .toList();
-        if (restricted.isEmpty() || !restricted.stream().allMatch(isSelectable) || selected.isEmpty()) {
+        if (restricted.isEmpty()
+                || !restricted.stream()
+                        .allMatch(column -> schema != null && database.canCompare(schema, table, column, session))
+                || selected.isEmpty()) {
             throw new UnknownKeysException(ClearCause.UNKNOWN_KEY);
         }
         List<RowValues> rows = new ArrayList<>();

@@ -9,17 +9,20 @@ import java.util.Map;
 
 /** The locks that a transaction needs only if another has changed rows since it read them. Confined to the session's thread. */
 final class ConditionalLocks {
-    /** Bounds the size of the command. */
+    /** Bounds the size of the command, and the entities that the locks retain. */
     private static final int MAX_CHECKS = 1_000;
 
     private final Map<ConflictCheck, List<Runnable>> byCheck = new LinkedHashMap<>();
     private final Map<RoleHandle, Long> atRiskSince = new HashMap<>();
 
+    private int count;
+
     /** Returns false if there are too many. */
     boolean add(List<ConflictCheck> checks, RoleHandle role, long since, Runnable locking) {
-        if (byCheck.size() + checks.size() > MAX_CHECKS) {
+        if (count + checks.size() > MAX_CHECKS) {
             return false;
         }
+        count += checks.size();
         checks.forEach(check ->
                 byCheck.computeIfAbsent(check, first -> new ArrayList<>()).add(locking));
         atRiskSince.merge(role, since, Math::min);
@@ -49,6 +52,7 @@ final class ConditionalLocks {
     }
 
     void clear() {
+        count = 0;
         byCheck.clear();
         atRiskSince.clear();
     }

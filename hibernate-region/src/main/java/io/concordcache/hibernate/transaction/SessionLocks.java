@@ -499,6 +499,9 @@ public final class SessionLocks {
         conditional.clear();
         withoutFills.clear();
         rows.afterCompletion();
+        if (!successful) {
+            rows.recordRollback(transaction.get().startTimestamp());
+        }
         spaces.clear();
         reportedSpaces.clear();
         purpose = Purpose.READ;

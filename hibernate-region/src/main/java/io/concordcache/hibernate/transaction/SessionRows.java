@@ -32,8 +32,9 @@ public final class SessionRows {
     private final Map<List<Object>, Owner> owners = new HashMap<>();
     private final Map<RoleHandle, Integer> selects = new HashMap<>();
     private final Set<RoleHandle> inserted = new HashSet<>();
+    private final Set<RoleHandle> announced = new HashSet<>();
     private final Set<String> updatedTables = new HashSet<>();
-private final Set<List<Object>> newRows = new HashSet<>();
+    private final Set<List<Object>> newRows = new HashSet<>();
 
     /** The number of the first transaction that has changed rows of each role. */
     private final Map<RoleHandle, Long> firstChanges = new HashMap<>();
@@ -42,6 +43,7 @@ private final Set<List<Object>> newRows = new HashSet<>();
     private final List<Runnable> postponed = new ArrayList<>();
     private boolean observesFlushes;
     private long transactionNumber;
+    private long lastRollbackStart;
 
     SessionRows(SharedSessionContractImplementor session) {
         this.session = session;
@@ -91,11 +93,15 @@ private final Set<List<Object>> newRows = new HashSet<>();
         return inserted.contains(role);
     }
 
-    public void recordUpdate(String table) { updatedTables.add(table); }
+    public void recordUpdate(String table) {
+        updatedTables.add(table);
+    }
 
-public boolean hasUpdated(String table) { return updatedTables.contains(table); }
+    public boolean hasUpdated(String table) {
+        return updatedTables.contains(table);
+    }
 
-public void recordChange(RoleHandle role) {
+    public void recordChange(RoleHandle role) {
         firstChanges.putIfAbsent(role, transactionNumber);
     }
 
@@ -143,11 +149,31 @@ public void recordChange(RoleHandle role) {
         }
     }
 
+    /** Notes a role that Hibernate would clear for the next bulk statement. */
+    public void announce(RoleHandle role) {
+        announced.add(role);
+    }
+
+    public List<RoleHandle> takeAnnounced() {
+        List<RoleHandle> roles = List.copyOf(announced);
+        announced.clear();
+        return roles;
+    }
+
+    void recordRollback(long transactionStart) {
+        lastRollbackStart = transactionStart;
+    }
+
+    /** Returns false if state that was read since this timestamp may have been rolled back. */
+    public boolean isAfterRollbacks(long since) {
+        return since > lastRollbackStart;
+    }
+
     void afterCompletion() {
         transactionNumber++;
         selects.clear();
         inserted.clear();
-updatedTables.clear();
+        updatedTables.clear();
         newRows.clear();
         balances.clear();
         postponed.clear();

@@ -258,7 +258,7 @@ enum Write {
             (s, id) -> s.find(Folder.class, id + 1).parent = s.find(Folder.class, id),
             (app, id) -> app.write(s -> s.remove(s.find(Folder.class, id)))),
     SET_NULL(Page.BOOKMARK, Safeguard.KEYS, 3, (app, id) -> app.write(s -> s.remove(s.find(Site.class, id)))),
-    CASCADE_TO_ARRIVING_CHILD(Page.TOPIC, Safeguard.CHECKS, 6, (app, id) -> {
+    CASCADE_TO_ARRIVING_CHILD(Page.TOPIC, Safeguard.NEWER_ENTRIES, 6, (app, id) -> {
         app.before("delete from Forum", id, s -> s.find(Topic.class, id + 1).forum = s.find(Forum.class, id));
         app.write(s -> s.remove(s.find(Forum.class, id)));
     }),
