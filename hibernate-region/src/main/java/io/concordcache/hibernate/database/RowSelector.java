@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.JDBCException;
 import org.hibernate.engine.jdbc.spi.JdbcCoordinator;
@@ -29,12 +30,23 @@ import org.hibernate.type.descriptor.ValueBinder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Selects columns in a session's transaction. It locks no rows, and so adds no deadlock. Thread-safe. */
+/** Selects columns in a session's transaction. It requests no locks. Thread-safe. */
 public final class RowSelector {
     /** The default bound of a region. With more keys than this, clearing the role loses little. */
     public static final int MAX_ROWS = 10_000;
 
     private static final Logger LOG = Log.of(RowSelector.class);
+
+    /** The values to look for in a table. */
+    public record Example(MappedTable table, RowValues row) {
+        private List<String> columns() {
+            return row.columns().stream().sorted().toList();
+        }
+    }
+
+    private interface RowReader<T> {
+        T read(ResultSet row) throws SQLException;
+    }
 
     private final Set<String> refusedTables = ConcurrentHashMap.newKeySet();
 
@@ -47,50 +59,48 @@ public final class RowSelector {
     }
 
     /**
-     * Returns up to {@link #MAX_ROWS} rows that equal one of the examples, or null if the database refuses the statement.
-     * A value that may not equal the application's own is left out.
+     * Returns up to {@link #MAX_ROWS} rows that equal one of the examples, or null if the database refuses the statement or a value does not
+     * fit its column. A value that may not equal the application's own is left out.
      *
      * @param examples at least one; all with the same columns, and without nulls
-     * @throws IllegalArgumentException if a value does not fit its column
      */
     public @Nullable List<RowValues> select(
             SharedSessionContractImplementor session,
             MappedTable table,
             List<String> columns,
             List<RowValues> examples) {
-        List<String> restricted = examples.get(0).columns().stream().sorted().toList();
-        String sql = "select " + names(table, columns).collect(Collectors.joining(",")) + " from " + table.sqlName()
-                + " where " + condition(table, restricted, examples.size());
-        JdbcCoordinator jdbc = session.getJdbcCoordinator();
+        String sql = "select " + names(table, columns).collect(Collectors.joining(","))
+                + source(new Example(table, examples.get(0)), examples.size());
+        return query(
+                session,
+                sql,
+                examples.stream().map(each -> new Example(table, each)).toList(),
+                found -> read(found, table, columns, session));
+    }
+
+    /** Returns the examples that no row equals, with one statement. Returns none in the cases in which {@link #select} returns null. */
+    public Set<Example> withoutRows(SharedSessionContractImplementor session, List<Example> examples) {
+        String sql = IntStream.range(0, examples.size())
+                .mapToObj(i -> "select " + i + source(examples.get(i), 1))
+                .collect(Collectors.joining(" union "));
+        List<Example> matched = query(session, sql, examples, found -> examples.get(found.getInt(1)));
+        return matched == null
+                ? Set.of()
+                : examples.stream().filter(each -> !matched.contains(each)).collect(Collectors.toSet());
+    }
+
+    private <T> @Nullable List<T> query(
+            SharedSessionContractImplementor session, String sql, List<Example> parameters, RowReader<T> reader) {
         try {
-            PreparedStatement statement = jdbc.getStatementPreparer().prepareQueryStatement(sql, false, null);
-            try {
-                statement.setMaxRows(MAX_ROWS);
-                int position = 1;
-                for (RowValues example : examples) {
-                    for (String column : restricted) {
-                        bind(
-                                statement,
-                                position++,
-                                typed(table, column).type(),
-                                Objects.requireNonNull(example.values().get(column)),
-                                session);
-                    }
-                }
-                return read(statement, table, columns, session);
-            } catch (SQLException e) {
-                throw session.getJdbcServices()
-                        .getSqlExceptionHelper()
-                        .convert(e, "cannot find the cache entries that a write changes", sql);
-            } finally {
-                jdbc.getLogicalConnection().getResourceRegistry().release(statement);
-                jdbc.afterStatementExecution();
-            }
+            return execute(session, sql, parameters, reader);
+        } catch (IllegalArgumentException notConvertible) {
+            return null;
         } catch (JDBCException e) {
             if (SessionInternals.abortsOnError(session) || !isRefusal(e)) {
                 throw e;
             }
-            if (refusedTables.add(table.name())) {
+            MappedTable table = parameters.get(0).table;
+            if (parameters.stream().allMatch(each -> each.table.equals(table)) && refusedTables.add(table.name())) {
                 LOG.warn(
                         "Writes clear the roles that read {}, because their keys cannot be selected. Grant SELECT on it: {}",
                         table.sqlName(),
@@ -98,6 +108,44 @@ public final class RowSelector {
             }
             return null;
         }
+    }
+
+    private static <T> List<T> execute(
+            SharedSessionContractImplementor session, String sql, List<Example> parameters, RowReader<T> reader) {
+        JdbcCoordinator jdbc = session.getJdbcCoordinator();
+        PreparedStatement statement = jdbc.getStatementPreparer().prepareQueryStatement(sql, false, null);
+        try {
+            statement.setMaxRows(MAX_ROWS);
+            int position = 1;
+            for (Example example : parameters) {
+                for (String column : example.columns()) {
+                    bind(
+                            statement,
+                            position++,
+                            typed(example.table, column).type(),
+                            Objects.requireNonNull(example.row.values().get(column)),
+                            session);
+                }
+            }
+            List<T> rows = new ArrayList<>();
+            try (ResultSet found = statement.executeQuery()) {
+                while (found.next()) {
+                    rows.add(reader.read(found));
+                }
+            }
+            return rows;
+        } catch (SQLException e) {
+            throw session.getJdbcServices()
+                    .getSqlExceptionHelper()
+                    .convert(e, "cannot find the cache entries that a write changes", sql);
+        } finally {
+            jdbc.getLogicalConnection().getResourceRegistry().release(statement);
+            jdbc.afterStatementExecution();
+        }
+    }
+
+    private static String source(Example example, int count) {
+        return " from " + example.table.sqlName() + " where " + condition(example.table, example.columns(), count);
     }
 
     /** The standard's class of access violations, and the states of H2 and SQL Server. */
@@ -156,28 +204,27 @@ public final class RowSelector {
                 .bind(statement, KeyShape.coerce(value, type), position, session);
     }
 
-    private static List<RowValues> read(
-            PreparedStatement statement,
-            MappedTable table,
-            List<String> columns,
-            SharedSessionContractImplementor session)
+    private static RowValues read(
+            ResultSet found, MappedTable table, List<String> columns, SharedSessionContractImplementor session)
             throws SQLException {
-        List<RowValues> rows = new ArrayList<>();
-        try (ResultSet found = statement.executeQuery()) {
-            while (found.next()) {
-                Map<String, @Nullable Object> values = new HashMap<>();
-                for (int i = 0; i < columns.size(); i++) {
-                    Object value = typed(table, columns.get(i))
-                            .type()
-                            .getJdbcValueExtractor()
-                            .extract(found, i + 1, session);
-                    if (!(value instanceof Date || mayBePadded(value))) {
-                        values.put(columns.get(i), value);
-                    }
+        Map<String, @Nullable Object> values = new HashMap<>();
+        for (int i = 0; i < columns.size(); i++) {
+            try {
+                Object value = typed(table, columns.get(i))
+                        .type()
+                        .getJdbcValueExtractor()
+                        .extract(found, i + 1, session);
+                if (!(value instanceof Date || mayBePadded(value))) {
+                    values.put(columns.get(i), value);
                 }
-                rows.add(new RowValues(values));
+            } catch (RuntimeException e) {
+                LOG.debug(
+                        "The mapping cannot read {}.{}",
+                        table.name(),
+                        columns.get(i),
+                        e); // such as an unknown enum constant
             }
         }
-        return rows;
+        return new RowValues(values);
     }
 }

@@ -14,7 +14,9 @@ import io.concordcache.hibernate.transaction.SessionLocks;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -40,7 +42,32 @@ final class CascadeWalk {
                 .toList();
     }
 
-    void follow(RowWrite cause, Cascade rule) {
+    void follow(RowWrite cause) {
+        Map<Cascade, RowSet> reached = new LinkedHashMap<>();
+        rulesOf(cause)
+                .forEach(rule -> reached.put(
+                        rule,
+                        cause.rows()
+                                .referrers(
+                                        context.cache()
+                                                .mapping()
+                                                .table(rule.effect().table()),
+                                        rule.link())));
+        context.findEmpty(reached.entrySet().stream()
+                .filter(each -> needsSelect(each.getKey()))
+                .map(Map.Entry::getValue)
+                .toList());
+        reached.forEach((rule, rows) -> follow(cause, rule, rows));
+    }
+
+    private boolean needsSelect(Cascade rule) {
+        return readersOf(rule.effect())
+                .filter(reader -> !context.locks().isCleared(context.cache().handleOf(reader.role())))
+                .flatMap(reader -> Stream.ofNullable(reader.keys()))
+                .anyMatch(keys -> !rule.link().keySet().containsAll(keys.columns()));
+    }
+
+    private void follow(RowWrite cause, Cascade rule, RowSet rows) {
         List<RoleHandle> below = cascades.closureOf(rule.effect()).stream()
                 .flatMap(this::readersOf)
                 .map(each -> context.cache().handleOf(each.role()))
@@ -55,8 +82,7 @@ final class CascadeWalk {
             if (rule.link().isEmpty() || ++steps > MAX_STEPS) {
                 throw new UnknownKeysException(ClearCause.CASCADE);
             }
-            RowSet rows = cause.rows()
-                    .referrers(context.cache().mapping().table(rule.effect().table()), rule.link());
+
             RowWrite effect = new RowWrite(rule.effect(), rows, RowValues.EMPTY, Set.of(), null, false);
             readersOf(rule.effect()).forEach(each -> new DependentLocker(context, effect, each).lock());
             // Two rounds through a cycle, even without rows, add the checks for all that others may add meanwhile.
@@ -64,7 +90,7 @@ final class CascadeWalk {
                     && rows.read(rows.restricted(), context.selectorFor(below.get(0)))
                             .isEmpty();
             if (!isExhausted) {
-                rulesOf(effect).forEach(next -> follow(effect, next));
+                follow(effect);
             }
         } catch (UnknownKeysException e) {
             below.forEach(role -> context.locks().lockAll(role, e.reason()));

@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 
@@ -27,7 +29,9 @@ import org.hibernate.persister.entity.EntityPersister;
 public final class ClearReport {
     private final RegionContext context;
     private final CacheMapping mapping;
-    private final Set<String> lines = new TreeSet<>();
+
+    /** The names of the roles, by the write and its remedy. */
+    private final Map<String, Set<String>> roles = new TreeMap<>();
 
     private ClearReport(RegionContext context) {
         this.context = context;
@@ -48,16 +52,19 @@ public final class ClearReport {
                 cascades.from(table).forEach(rule -> report.checkCascade(rule, cascades, schema));
             }
         }
-        return report.lines.isEmpty()
+        return report.roles.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
                         "These writes of single rows clear all cached entries of a role (see 'What still clears' in docs/hibernate.md):"
-                                + String.join("", report.lines));
+                                + report.roles.entrySet().stream()
+                                        .map(each -> "\n  " + String.join(", ", each.getValue()) + ": " + each.getKey())
+                                        .collect(Collectors.joining()));
     }
 
     private void add(Role role, String write, String remedy) {
         if (mapping.signature(role) != null) {
-            lines.add("\n  " + role.label() + ": " + write + ". " + remedy);
+            roles.computeIfAbsent(write + ". " + remedy, first -> new TreeSet<>())
+                    .add(role.label());
         }
     }
 
@@ -65,7 +72,7 @@ public final class ClearReport {
         if (mapping.limitations().hasAmbiguousKeys(role) && !hasGeneratedUuids(role)) {
             add(
                     role,
-                    "each change, because its keys may differ in Java but not in the database, by case, scale or time zone",
+                    "each change, because keys may differ in Java but not in the database, by case, scale or time zone",
                     "Use an integer, UUID or Instant, or declare a case-sensitive collation with @Collate");
         }
     }

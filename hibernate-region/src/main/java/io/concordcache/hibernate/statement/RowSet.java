@@ -110,4 +110,9 @@ final class RowSet {
         }
         return selected;
     }
+
+    /** Records that a select has found no rows. */
+    void markEmpty() {
+        selected = List.of();
+    }
 }

@@ -174,8 +174,8 @@ public final class StatementInvalidator implements StatementListener {
         CascadeWalk walk = new CascadeWalk(write, graph);
         for (Cascade rule : walk.rulesOf(rows)) {
             graph.closureOf(rule.effect()).forEach(effect -> recordChange(write.session(), effect.table()));
-            walk.follow(rows, rule);
         }
+        walk.follow(rows);
     }
 
     /** Returns true if the mutation changes only the entry that it writes, and Hibernate or this method locks that. */

@@ -16,8 +16,11 @@ import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -35,6 +38,9 @@ record WriteContext(
 
     /** Stays below each database's limit on parameters. */
     private static final int MAX_PARAMETERS = 500;
+
+    /** For fewer tables, a further statement is unlikely to pay. */
+    private static final int MIN_COMBINED = 4;
 
     SessionLocks locks() {
         return TransactionSync.of(session).locks();
@@ -68,6 +74,28 @@ record WriteContext(
 
     RowSet.Selector selectorFor(RoleHandle role) {
         return (table, columns, examples) -> examples.isEmpty() ? List.of() : select(role, table, columns, examples);
+    }
+
+    /** Finds the empty ones among many sets of rows with one statement, which spares a select for each. */
+    void findEmpty(List<RowSet> sets) {
+        DatabaseSchema schema = cache.database().schema();
+        Map<RowSelector.Example, RowSet> byExample = new LinkedHashMap<>();
+        for (RowSet each : sets) {
+            RowValues row = each.example();
+            if (schema != null
+                    && byExample.size() < MAX_SELECTS
+                    && !row.columns().isEmpty()
+                    && row.columns().stream()
+                            .allMatch(column -> database.canCompare(schema, each.table(), column, session))) {
+                byExample.put(new RowSelector.Example(each.table(), row), each);
+            }
+        }
+        if (byExample.size() >= MIN_COMBINED && cache.store().clearer().hasPrefixLocks()) {
+            var unused = mutation.statements().executeEarlier(); // as PathChecks requires
+            Set<RowSelector.Example> empty = database.withoutRows(session, List.copyOf(byExample.keySet()));
+            empty.forEach(
+                    example -> Objects.requireNonNull(byExample.get(example)).markEmpty());
+        }
     }
 
     private List<RowValues> select(
@@ -114,12 +142,7 @@ record WriteContext(
     }
 
     private List<RowValues> selectOnce(MappedTable table, List<String> columns, List<RowValues> examples) {
-        List<RowValues> rows;
-        try {
-            rows = database.select(session, table, columns, examples);
-        } catch (IllegalArgumentException notConvertible) {
-            rows = null;
-        }
+        List<RowValues> rows = database.select(session, table, columns, examples);
         if (rows == null) {
             throw new UnknownKeysException(ClearCause.UNKNOWN_KEY);
         }

@@ -343,6 +343,29 @@ final class CostEntities {
         int uses;
     }
 
+    @Entity(name = "Person")
+    static class Person extends Base {}
+
+    @Entity(name = "Ticket")
+    @Cache(usage = READ_WRITE, region = REGION)
+    static class Ticket extends Base {
+        @ManyToOne(fetch = FetchType.LAZY)
+        @OnDelete(action = OnDeleteAction.CASCADE)
+        Person reporter;
+
+        @ManyToOne(fetch = FetchType.LAZY)
+        @OnDelete(action = OnDeleteAction.CASCADE)
+        Person assignee;
+
+        @ManyToOne(fetch = FetchType.LAZY)
+        @OnDelete(action = OnDeleteAction.CASCADE)
+        Person reviewer;
+
+        @ManyToOne(fetch = FetchType.LAZY)
+        @OnDelete(action = OnDeleteAction.CASCADE)
+        Person tester;
+    }
+
     @Entity(name = "Visit")
     static class Visit {
         @Id
@@ -401,6 +424,7 @@ final class CostEntities {
         add(session, new Account(), id, account -> account.login = "user" + id);
         Stream.of(new Audit(), new Rate(), new Folder(), new Quote(), new Counter(), new Article())
                 .forEach(each -> add(session, each, id));
+        add(session, new Ticket(), id, ticket -> ticket.reviewer = add(session, new Person(), id));
         Token token = new Token();
         token.id = uuid(id);
         session.persist(token);

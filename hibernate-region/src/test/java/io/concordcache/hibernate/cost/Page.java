@@ -16,6 +16,7 @@ import io.concordcache.hibernate.cost.CostEntities.Photo;
 import io.concordcache.hibernate.cost.CostEntities.Quote;
 import io.concordcache.hibernate.cost.CostEntities.Reply;
 import io.concordcache.hibernate.cost.CostEntities.Tag;
+import io.concordcache.hibernate.cost.CostEntities.Ticket;
 import io.concordcache.hibernate.cost.CostEntities.Token;
 import io.concordcache.hibernate.cost.CostEntities.Topic;
 import jakarta.persistence.EntityNotFoundException;
@@ -45,6 +46,7 @@ enum Page {
             (session, id) -> session.find(Invoice.class, id).total + " " + session.find(Invoice.class, id).factor),
     AUDIT("Audit", (session, id) -> session.find(Audit.class, id).worst),
     PHOTO("Photo", (session, id) -> session.find(Photo.class, id)),
+    TICKET("Ticket", (session, id) -> session.find(Ticket.class, id)),
     TOPIC("Topic", (session, id) -> session.find(Topic.class, id)),
     REPLY("Reply", (session, id) -> session.find(Reply.class, id)),
     BOOKMARK("Bookmark", (session, id) -> session.find(Bookmark.class, id).site != null),

@@ -20,6 +20,7 @@ import io.concordcache.hibernate.cost.CostEntities.Line;
 import io.concordcache.hibernate.cost.CostEntities.Owner;
 import io.concordcache.hibernate.cost.CostEntities.Part;
 import io.concordcache.hibernate.cost.CostEntities.PartId;
+import io.concordcache.hibernate.cost.CostEntities.Person;
 import io.concordcache.hibernate.cost.CostEntities.Photo;
 import io.concordcache.hibernate.cost.CostEntities.Quote;
 import io.concordcache.hibernate.cost.CostEntities.Rate;
@@ -257,6 +258,8 @@ enum Write {
             4,
             (s, id) -> s.find(Folder.class, id + 1).parent = s.find(Folder.class, id),
             (app, id) -> app.write(s -> s.remove(s.find(Folder.class, id)))),
+    CASCADE_BY_MANY_FOREIGN_KEYS(
+            Page.TICKET, Safeguard.KEYS, 4, (app, id) -> app.write(s -> s.remove(s.find(Person.class, id)))),
     SET_NULL(Page.BOOKMARK, Safeguard.KEYS, 3, (app, id) -> app.write(s -> s.remove(s.find(Site.class, id)))),
     CASCADE_TO_ARRIVING_CHILD(Page.TOPIC, Safeguard.NEWER_ENTRIES, 6, (app, id) -> {
         app.before("delete from Forum", id, s -> s.find(Topic.class, id + 1).forum = s.find(Forum.class, id));
