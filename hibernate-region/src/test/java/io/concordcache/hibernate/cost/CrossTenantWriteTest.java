@@ -1,0 +1,86 @@
+package io.concordcache.hibernate.cost;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import jakarta.persistence.Column;
+import jakarta.persistence.Entity;
+import jakarta.persistence.FetchType;
+import jakarta.persistence.ManyToOne;
+import java.util.function.Consumer;
+import org.hibernate.Session;
+import org.hibernate.annotations.OnDelete;
+import org.hibernate.annotations.OnDeleteAction;
+import org.hibernate.annotations.TenantId;
+import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Neither subqueries nor the database's cascades are filtered by {@code @TenantId}. */
+class CrossTenantWriteTest extends FamilyFixture {
+    private String tenant = "a";
+
+    @Entity(name = "Parent")
+    static class Parent extends Counting {
+        @TenantId
+        String tenant;
+    }
+
+    @Entity(name = "Child")
+    static class CountedChild extends Row {
+        @TenantId
+        String tenant;
+
+        @Column(name = "parent_id")
+        long parent = 1;
+    }
+
+    @Entity(name = "Child")
+    static class CascadedChild extends Row {
+        @TenantId
+        String tenant;
+
+        @ManyToOne(fetch = FetchType.LAZY)
+        @OnDelete(action = OnDeleteAction.CASCADE)
+        Parent parent;
+    }
+
+    @BeforeEach
+    void resolveTenants() {
+        settings.put("hibernate.tenant_identifier_resolver", new CurrentTenantIdentifierResolver<String>() {
+            @Override
+            public String resolveCurrentTenantIdentifier() {
+                return tenant;
+            }
+
+            @Override
+            public boolean validateExistingCurrentSessions() {
+                return false;
+            }
+        });
+    }
+
+    @Test
+    void aFormulaCountsTheRowOfAnotherTenant() {
+        open(Parent.class, CountedChild.class);
+        sql("insert into Parent(id, tenant) values (1, 'a')");
+        assertReads(Parent.class, "0");
+        writeAsOtherTenant(session -> session.persist(first(new CountedChild())));
+        assertReads(Parent.class, "1");
+    }
+
+    @Test
+    void aCascadeDeletesTheRowOfAnotherTenant() {
+        open(Parent.class, CascadedChild.class);
+        sql("insert into Parent(id, tenant) values (1, 'b')");
+        sql("insert into Child(id, parent_id, tenant) values (1, 1, 'a')");
+        assertReads(CascadedChild.class, "1");
+        writeAsOtherTenant(session -> session.remove(session.find(Parent.class, 1L)));
+        assertThat(read(CascadedChild.class, 1L)).isNull();
+    }
+
+    private void writeAsOtherTenant(Consumer<Session> work) {
+        tenant = "b";
+        write(work);
+        tenant = "a";
+    }
+}
