@@ -89,6 +89,40 @@ class LoadedStateTest extends FamilyFixture {
     }
 
     @Entity(name = "Parent")
+    static class OwningParent extends Row {
+        @OneToMany
+        @JoinColumn(name = "parent_id")
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        List<OwnedChild> children;
+
+        @Override
+        public String toString() {
+            return String.valueOf(children);
+        }
+    }
+
+    @Entity(name = "Child")
+    static class OwnedChild extends Row {}
+
+    @Test
+    void aCollectionTakesAChildWhoseBulkMoveWasRolledBack() {
+        openWithParents(OwningParent.class, OwnedChild.class);
+        sql("insert into Child(id, parent_id) values (1, 1)");
+        assertReads(OwningParent.class, "[1]");
+        try (Session session = factory.openSession()) {
+            session.beginTransaction();
+            session.createNativeMutationQuery("update Child set parent_id = 2").executeUpdate();
+            assertThat(session.find(OwningParent.class, 2L)).hasToString("[1]");
+            session.getTransaction().rollback();
+            assertReads(OwningParent.class, "[1]", "[]", "[]");
+            commit(
+                    session,
+                    () -> session.find(OwningParent.class, 3L).children.add(session.find(OwnedChild.class, 1L)));
+        }
+        assertReads(OwningParent.class, "[]", "[]", "[1]");
+    }
+
+    @Entity(name = "Parent")
     static class CodedParent extends Row {
         @Column(unique = true)
         String code;
