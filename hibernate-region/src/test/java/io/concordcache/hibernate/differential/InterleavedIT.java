@@ -26,9 +26,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class InterleavedIT {
     private static final String MODELS = System.getProperty("interleaved.models", ".*");
 
-    /** Release 0.4.0 caches a row as visible if it updates it after another transaction has soft-deleted it. */
+    /**
+     * An update by release 0.4.0 caches a row that another transaction has soft-deleted, and leaves a natural id cached
+     * that it overwrites.
+     */
     private static final Set<InterleavedModel> WRONG_IN_PREVIOUS_RELEASE =
-            Set.of(InterleavedModel.SOFT_DELETE, InterleavedModel.DELETED_TARGETS);
+            Set.of(InterleavedModel.SOFT_DELETE, InterleavedModel.DELETED_TARGETS, InterleavedModel.CASCADES);
 
     @Test
     void besideThePreviousRelease() throws Exception {
