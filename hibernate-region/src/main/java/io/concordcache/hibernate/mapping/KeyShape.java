@@ -81,7 +81,11 @@ public final class KeyShape {
         return values -> parts.stream().map(each -> each.take(values)).toArray();
     }
 
-    /** @throws IllegalArgumentException if the values do not fit */
+    /**
+     * Returns the disassembled identifier.
+     *
+     * @throws IllegalArgumentException if the values do not fit
+     */
     public Object toParts(List<@Nullable Object> values) {
         if (values.size() != types.size()) {
             throw new IllegalArgumentException("the key has " + types.size() + " columns");
