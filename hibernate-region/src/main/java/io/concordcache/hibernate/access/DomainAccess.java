@@ -269,7 +269,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     private boolean send(TransactionSync transaction, Bytes state, BooleanSupplier sending) {
-        return isWatched() || transaction.locks().hasPending()
+        return (isWatched() || transaction.locks().hasPending())
                 ? transaction.reads().sendAfterCommit(state, sending)
                 : sending.getAsBoolean();
     }

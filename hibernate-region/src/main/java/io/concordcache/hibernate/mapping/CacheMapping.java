@@ -146,7 +146,10 @@ public final class CacheMapping {
     }
 
     private boolean needsSnapshots(RootClass root) {
-        return Bindings.isSoftDeletable(root)
+        boolean mayLoseNaturalId =
+                !root.isVersioned() && signatures.containsKey(new Role(Role.Kind.NATURAL_ID, root.getEntityName()));
+        return mayLoseNaturalId
+                || Bindings.isSoftDeletable(root)
                 || Bindings.tables(root)
                         .flatMap(table -> graph.dependenciesOn(Bindings.name(table)).stream())
                         .anyMatch(each ->

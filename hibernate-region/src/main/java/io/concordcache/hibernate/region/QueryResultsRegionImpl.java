@@ -100,7 +100,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             BooleanSupplier send = () -> writer().offer(
                             name,
                             new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, Expiry.BY_RULE)));
-            var unused = hasChanges || context().settings().sqlChanges().isEnabled()
+            var unused = (hasChanges || context().settings().sqlChanges().isEnabled())
                     ? TransactionSync.of(session).reads().sendAfterCommit(bytes, send)
                     : send.getAsBoolean();
         }

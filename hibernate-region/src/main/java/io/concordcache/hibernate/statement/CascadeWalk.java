@@ -74,11 +74,14 @@ final class CascadeWalk {
                 .distinct()
                 .filter(role -> !context.locks().isCleared(role))
                 .toList();
-        if (below.isEmpty() || lockIfOverwritten(cause, rule, below)) {
+        if (below.isEmpty()) {
             return;
         }
         path.push(rule);
         try {
+            if (lockIfOverwritten(cause, rule, below)) {
+                return;
+            }
             if (rule.link().isEmpty() || ++steps > MAX_STEPS) {
                 throw new UnknownKeysException(ClearCause.CASCADE);
             }
@@ -103,18 +106,28 @@ final class CascadeWalk {
     private boolean lockIfOverwritten(RowWrite cause, Cascade rule, List<RoleHandle> below) {
         Set<String> referenced = cause.updatedAmong(rule.cause().columns());
         EntityRow entity = cause.entity();
-        RowSnapshot snapshot = entity == null ? null : entity.snapshot();
-        SessionLocks locks = context.locks();
         if (referenced == null
                 || entity == null
-                || snapshot == null
-                || !locks.rows().isAfterRollbacks(snapshot.since())
-                || context.cache().settings().sqlChanges().isEnabled()
-                || !referenced.stream()
-                        .allMatch(column -> entity.loaded(referenced).agrees(cause.assigned(), column))) {
+                || !cause.assigned().has(referenced)
+                || context.cache().settings().sqlChanges().isEnabled()) {
             return false;
         }
-        long since = snapshot.since();
+        SessionLocks locks = context.locks();
+        RowSnapshot snapshot = entity.snapshot();
+        RowValues loaded = entity.loaded(referenced);
+        long since;
+        List<RowValues> before;
+        if (snapshot != null && loaded.has(referenced) && locks.rows().isAfterRollbacks(snapshot.since())) {
+            since = snapshot.since();
+            before = List.of(loaded);
+        } else {
+            since = context.began();
+            before = cause.rows().read(referenced, context.selectorFor(below.get(0)));
+        }
+        if (before.size() != 1
+                || !referenced.stream().allMatch(column -> before.get(0).agrees(cause.assigned(), column))) {
+            return false;
+        }
         for (RoleHandle role : below) {
             locks.lockOnConflict(List.of(new ConflictCheck(role, role.marker(), since)), role, since, () -> {
                 locks.lockPart(role, RoleLock.storedSince(since));

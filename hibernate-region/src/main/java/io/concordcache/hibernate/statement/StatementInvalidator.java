@@ -1,8 +1,5 @@
 package io.concordcache.hibernate.statement;
 
-import io.concordcache.hibernate.access.DomainAccess;
-import io.concordcache.hibernate.access.RoleInvalidator;
-import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.GeneratedSelect;
 import io.concordcache.hibernate.compat.Mutation;
 import io.concordcache.hibernate.compat.MutationType;
@@ -22,15 +19,12 @@ import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RoleHandle;
-import io.concordcache.hibernate.transaction.RowSnapshot;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
-import org.hibernate.event.spi.EventSource;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
@@ -39,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Locks the entries and query spaces that a statement changes, before it runs. Thread-safe. */
 public final class StatementInvalidator implements StatementListener {
     private final RegionContext context;
+    private final OwnEntryLocker ownEntries;
     private final RowSelector selector = new RowSelector();
     private volatile @Nullable KnownCascades cascades;
 
@@ -46,6 +41,7 @@ public final class StatementInvalidator implements StatementListener {
 
     public StatementInvalidator(RegionContext context) {
         this.context = context;
+        ownEntries = new OwnEntryLocker(context);
     }
 
     @Override
@@ -144,7 +140,7 @@ public final class StatementInvalidator implements StatementListener {
                     && write.writer().kind() == Role.Kind.ENTITY) {
                 write.locks().rows().recordInsert(context.handleOf(each.role()));
             }
-            if (!lockIfOwnEntry(write, each) && !isCoveredByKeyTable(write, each)) {
+            if (!ownEntries.lockIfOwnEntry(write, each) && !isCoveredByKeyTable(write, each)) {
                 unreported.add(each);
             }
         }
@@ -160,7 +156,7 @@ public final class StatementInvalidator implements StatementListener {
                         mutation.statements().values(sqlName))
                 .translate()) {
             unreported.stream()
-                    .filter(each -> each.isAffectedBy(rows.change()) || mayReuseKey(each, rows.type()))
+                    .filter(each -> each.isAffectedBy(rows.change()) || ownEntries.mayReuseKey(each, rows.type()))
                     .forEach(each -> new DependentLocker(write, rows, each).lock());
             if (known != null) {
                 lockCascades(write, rows, known.graph);
@@ -178,61 +174,6 @@ public final class StatementInvalidator implements StatementListener {
         walk.follow(rows);
     }
 
-    /** Returns true if the mutation changes only the entry that it writes, and Hibernate or this method locks that. */
-    private boolean lockIfOwnEntry(WriteContext write, Dependency dependency) {
-        SharedSessionContractImplementor session = write.session();
-        Mutation mutation = write.mutation();
-        Role role = dependency.role();
-        if (!dependency.isPerEntry() || !role.name().equals(write.writer().name())) {
-            return false;
-        }
-        // In a stateful session's transaction, WatchedInsertListener locks the exact keys before the commit.
-        if (mayReuseKey(dependency, mutation.type())) {
-            return session instanceof EventSource && session.isTransactionInProgress();
-        }
-        if (role.kind() != Role.Kind.ENTITY) {
-            return session instanceof EventSource;
-        }
-        EntityPersister entity = (EntityPersister) mutation.target();
-        Object instance = mutation.instance();
-        if (instance == null || !entity.isInstance(instance)) {
-            // A forced version increment has no instance, and Hibernate 6.6 does not report it.
-            return session instanceof EventSource && mutation.type() != MutationType.UPDATE;
-        }
-        Supplier<RegionKey> key = () -> context.keys()
-                .ofEntity(
-                        entity.getIdentifier(instance, session),
-                        entity,
-                        session.getFactory(),
-                        session.getTenantIdentifier());
-        if (!(session instanceof EventSource) && mutation.type() != MutationType.INSERT) {
-            DomainAccess.of(session.getFactory(), role).lock(session, key.get());
-        }
-        if (mutation.type() == MutationType.UPDATE
-                && context.mapping().entity(entity.getEntityName()).layout().isSoftDeletable()) {
-            discardFillIfDeleted(write, instance, key.get());
-        }
-        return true;
-    }
-
-    /** An update also succeeds for a row that another transaction has soft-deleted. */
-    private static void discardFillIfDeleted(WriteContext write, Object instance, RegionKey key) {
-        RoleInvalidator entries = write.invalidator(write.writer());
-        RowSnapshot snapshot =
-                RowSnapshot.of(write.session().getPersistenceContextInternal().getEntry(instance));
-        Runnable discard = () -> write.locks().discardFills(entries.handle());
-        if (snapshot == null) {
-            discard.run();
-        } else {
-            write.locks()
-                    .lockOnConflict(
-                            List.of(entries.checkOf(write.session(), key.parts(), snapshot.since())),
-                            entries.handle(),
-                            Long.MAX_VALUE,
-                            discard);
-        }
-    }
-
     /** An entity with several tables is inserted into, or deleted from, the one with the role's key too. */
     private static boolean isCoveredByKeyTable(WriteContext write, Dependency dependency) {
         KeySource keys = dependency.keys();
@@ -245,13 +186,6 @@ public final class StatementInvalidator implements StatementListener {
                         || write.mutation().tables().stream()
                                 .map(SqlNames::normalize)
                                 .anyMatch(keyTable.table()::equals));
-    }
-
-    /** Returns whether an insert may take the key of a row that plain SQL has deleted, and that is still cached. */
-    private boolean mayReuseKey(Dependency dependency, MutationType type) {
-        return type == MutationType.INSERT
-                && dependency.use() == Dependency.Use.PRIMARY_ROW
-                && context.freshness().watches(dependency.role());
     }
 
     /** Returns null while the schema is unknown. */

@@ -136,7 +136,7 @@ class CascadeRaceTest extends FamilyFixture {
         assertReads(Child.class, null, "2");
     }
 
-    /** Concord compares an update with the loaded row only if another role, here the collection, reads the table. */
+    /** Has a snapshot of its row, because another role reads the table. */
     @Entity(name = "Parent")
     static class CodedParent extends Row {
         String code;
@@ -164,6 +164,17 @@ class CascadeRaceTest extends FamilyFixture {
         assertThat(Databases.selects(factory, () -> assertReads(CodedChild.class, "old", "other")))
                 .isZero();
         assertThat(RoleClears.of(store).counts()).isEmpty();
+    }
+
+    @Test
+    void thatEditClearsNothingWithoutASnapshotEither() {
+        openWithUpdateCascade();
+        write(session -> session.createNativeQuery("select * from Parent where id = 1", CodedParent.class)
+                .getSingleResult()
+                .name = "z");
+
+        assertThat(Databases.selects(factory, () -> assertReads(CodedChild.class, "old", "other")))
+                .isZero();
     }
 
     @Test

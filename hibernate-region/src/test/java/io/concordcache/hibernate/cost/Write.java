@@ -280,6 +280,15 @@ enum Write {
         app.before("update Photo", id, s -> s.find(Owner.class, id + 1).photos.add(s.find(Photo.class, id)));
         app.write(s -> s.remove(s.find(Photo.class, id)));
     }),
+    EDIT_BESIDE_NATURAL_ID(
+            Page.LOGIN, Safeguard.NONE, 0, (app, id) -> app.write(s -> s.find(Account.class, id).note = "x")),
+    OVERWRITE_NATURAL_ID(
+            Page.LOGIN,
+            Safeguard.CHECKS,
+            3,
+            (s, id) -> s.find(Account.class, id).login = "former",
+            (app, id) -> app.overtaken(
+                    Account.class, id, s -> s.find(Account.class, id).login = "user" + id, (s, row) -> row.note = "x")),
     EDIT_SOFT_DELETABLE(Page.PHOTO, Safeguard.KEYS, 0, (app, id) -> app.write(s -> s.find(Photo.class, id).note = "x")),
     EDIT_SOFT_DELETED(
             Page.PHOTO,

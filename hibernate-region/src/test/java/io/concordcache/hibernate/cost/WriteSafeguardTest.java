@@ -40,9 +40,9 @@ class WriteSafeguardTest {
     }
 
     @Test
-    void noPageIsStaleAtTheFeatureLevelOfThePreviousRelease() {
+    void thePreviousFeatureLevelHasOnlyItsDocumentedWeakness() {
         assertThat(staleAfter(Stores.atLevel(System::currentTimeMillis, FeatureLevel.PREFIX_LOCKS - 1), Map.of()))
-                .isEmpty();
+                .containsExactly(Write.OVERWRITE_NATURAL_ID);
     }
 
     @Test

@@ -1,0 +1,131 @@
+package io.concordcache.hibernate.statement;
+
+import io.concordcache.hibernate.access.DomainAccess;
+import io.concordcache.hibernate.access.RoleInvalidator;
+import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.compat.Mutation;
+import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.mapping.Dependency;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.store.RoleLock;
+import io.concordcache.hibernate.transaction.ConflictCheck;
+import io.concordcache.hibernate.transaction.RowSnapshot;
+import java.util.List;
+import java.util.function.Supplier;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.EventSource;
+import org.hibernate.persister.entity.EntityPersister;
+
+/** Completes Hibernate's own locks on the entity, natural id or collection that it writes. Thread-safe. */
+final class OwnEntryLocker {
+    private final RegionContext context;
+
+    OwnEntryLocker(RegionContext context) {
+        this.context = context;
+    }
+
+    /** Returns true if the mutation changes only the entry that it writes, and Hibernate or this method locks that. */
+    boolean lockIfOwnEntry(WriteContext write, Dependency dependency) {
+        SharedSessionContractImplementor session = write.session();
+        Mutation mutation = write.mutation();
+        Role role = dependency.role();
+        if (!dependency.isPerEntry() || !role.name().equals(write.writer().name())) {
+            return false;
+        }
+        // In a stateful session's transaction, WatchedInsertListener locks the exact keys before the commit.
+        if (mayReuseKey(dependency, mutation.type())) {
+            return session instanceof EventSource && session.isTransactionInProgress();
+        }
+        if (role.kind() != Role.Kind.ENTITY) {
+            return session instanceof EventSource
+                    && (role.kind() == Role.Kind.COLLECTION || lockOverwrittenNaturalId(write, role));
+        }
+        EntityPersister entity = (EntityPersister) mutation.target();
+        Object instance = mutation.instance();
+        if (instance == null || !entity.isInstance(instance)) {
+            // A forced version increment has no instance, and Hibernate 6.6 does not report it.
+            return session instanceof EventSource && mutation.type() != MutationType.UPDATE;
+        }
+        Supplier<RegionKey> key = () -> context.keys()
+                .ofEntity(
+                        entity.getIdentifier(instance, session),
+                        entity,
+                        session.getFactory(),
+                        session.getTenantIdentifier());
+        if (!(session instanceof EventSource) && mutation.type() != MutationType.INSERT) {
+            DomainAccess.of(session.getFactory(), role).lock(session, key.get());
+        }
+        if (mutation.type() == MutationType.UPDATE
+                && context.mapping().entity(entity.getEntityName()).layout().isSoftDeletable()) {
+            discardFillIfDeleted(write, instance, key.get());
+        }
+        return true;
+    }
+
+    /** An update also succeeds for a row that another transaction has soft-deleted. */
+    private static void discardFillIfDeleted(WriteContext write, Object instance, RegionKey key) {
+        RoleInvalidator entries = write.invalidator(write.writer());
+        RowSnapshot snapshot =
+                RowSnapshot.of(write.session().getPersistenceContextInternal().getEntry(instance));
+        Runnable discard = () -> write.locks().discardFills(entries.handle());
+        if (snapshot == null) {
+            discard.run();
+        } else {
+            write.locks()
+                    .lockOnConflict(
+                            List.of(entries.checkOf(write.session(), key.parts(), snapshot.since())),
+                            entries.handle(),
+                            Long.MAX_VALUE,
+                            discard);
+        }
+    }
+
+    /** Hibernate locks the natural id that it has loaded, but another transaction may have changed that. Returns false if the row must be selected. */
+    private boolean lockOverwrittenNaturalId(WriteContext write, Role role) {
+        Mutation mutation = write.mutation();
+        EntityPersister entity = (EntityPersister) mutation.target();
+        Object instance = mutation.instance();
+        EntityEntry entry = instance == null
+                ? null
+                : write.session().getPersistenceContextInternal().getEntry(instance);
+        if (entry == null
+                || mutation.type() == MutationType.INSERT
+                || entity.isVersioned()
+                || !entity.getNaturalIdMapping().isMutable()
+                || !context.store().clearer().hasPrefixLocks()
+                || write.locks().rows().isNewRow(role.name(), entry.getId())) {
+            return true;
+        }
+        RowSnapshot snapshot = RowSnapshot.of(entry);
+        if (snapshot == null) {
+            return false;
+        }
+        RoleInvalidator entries = write.invalidator(role);
+        Object loaded = entity.getNaturalIdMapping().extractNaturalIdFromEntityState(snapshot.state());
+        long since = snapshot.since();
+        ConflictCheck check = loaded == null
+                ? new ConflictCheck(entries.handle(), null, since)
+                : entries.checkOf(
+                        write.session(),
+                        context.keys()
+                                .ofNaturalId(loaded, entity, write.session())
+                                .parts(),
+                        since);
+        write.locks()
+                .lockOnConflict(
+                        List.of(check),
+                        entries.handle(),
+                        since,
+                        () -> write.locks().lockPart(entries.handle(), RoleLock.storedSince(since)));
+        return true;
+    }
+
+    /** Returns whether an insert may take the key of a row that plain SQL has deleted, and that is still cached. */
+    boolean mayReuseKey(Dependency dependency, MutationType type) {
+        return type == MutationType.INSERT
+                && dependency.use() == Dependency.Use.PRIMARY_ROW
+                && context.freshness().watches(dependency.role());
+    }
+}
