@@ -240,6 +240,7 @@ class EntityGraphTest {
     }
 
     @Test
+    @Tag("slow") // only that tier runs Hibernate 8
     void aNodeThatBypassesTheCacheReadsTheDatabase() {
         Optional<Method> addOption = Stream.of(AttributeNode.class.getMethods())
                 .filter(each -> each.getName().equals("addOption"))
