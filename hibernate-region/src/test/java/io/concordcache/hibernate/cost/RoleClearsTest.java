@@ -5,14 +5,18 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.OutageStore;
 import io.concordcache.hibernate.Stores;
+import io.concordcache.hibernate.cost.CostEntities.Article;
 import io.concordcache.hibernate.cost.CostEntities.Audit;
 import io.concordcache.hibernate.cost.CostEntities.Charge;
+import io.concordcache.hibernate.cost.CostEntities.Headline;
 import io.concordcache.hibernate.cost.CostEntities.Line;
 import io.concordcache.hibernate.cost.CostEntities.Owner;
 import io.concordcache.hibernate.cost.CostEntities.Token;
 import io.concordcache.hibernate.cost.CostEntities.Visit;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.store.RoleClears;
+import java.sql.Connection;
+import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
@@ -162,6 +166,22 @@ class RoleClearsTest {
             app.write(session -> assertThat(session.find(Token.class, CostEntities.uuid(0)).uses)
                     .isEqualTo(2));
             assertThat(clears()).isEmpty();
+        }
+    }
+
+    @Test
+    void aLoadOfAnInsertThatASavepointUndoesIsNotCached() {
+        try (Application app = new Application(store, 1, Map.of())) {
+
+            app.write(session -> {
+                Savepoint savepoint = session.doReturningWork(Connection::setSavepoint);
+                CostEntities.add(session, new Article(), 1);
+                session.flush();
+                assertThat(session.find(Headline.class, 1L)).isNotNull();
+                session.doWork(connection -> connection.rollback(savepoint));
+            });
+
+            app.write(session -> assertThat(session.find(Headline.class, 1L)).isNull());
         }
     }
 }
