@@ -397,7 +397,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         }
     }
 
-    /** An eviction of all entities also reaches the other data in their regions, such as that of renamed roles. */
+    /** {@code Cache.evictAll} and {@code evictAllRegions} also reach the other data in the region, such as that of renamed roles. */
     @Override
     public final void evictAll() {
         boolean coversRegion = handle().isAlone() || Callers.isEvictionOfAll();

@@ -33,7 +33,7 @@ final class SchemaReader {
     private static final String UNREADABLE =
             "select relname from pg_catalog.pg_class where relkind in ('r', 'p', 'v', 'm', 'f') group by relname"
                     + " having not bool_or(has_schema_privilege(relnamespace, 'usage'))"
-                    + " or bool_or(has_schema_privilege(relnamespace, 'usage') and (not has_table_privilege(oid, 'select')  or relrowsecurity))";
+                    + " or bool_or(has_schema_privilege(relnamespace, 'usage') and (not has_table_privilege(oid, 'select') or relrowsecurity))";
 
     private record Constraint(
             @Nullable String schema, @Nullable String name, TableName parent, int onDelete) {}

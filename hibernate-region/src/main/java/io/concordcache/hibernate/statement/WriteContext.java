@@ -65,8 +65,11 @@ record WriteContext(
     /** Returns the disassembled identifier for the values of a role's key columns. */
     Object toId(Role role, List<@Nullable Object> values) {
         KeyShape shape = cache.mapping().keyShape(role);
+        if (shape == null) {
+            throw new UnknownKeysException(ClearCause.UNKNOWN_KEY);
+        }
         try {
-            return Objects.requireNonNull(shape).toParts(values);
+            return shape.toParts(values);
         } catch (RuntimeException notConvertible) {
             throw new UnknownKeysException(ClearCause.UNKNOWN_KEY);
         }
