@@ -6,6 +6,7 @@ import io.concordcache.hibernate.change.ChangePoller;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.compat.CacheEntryGuard;
+import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.compat.FlushPlanDecorators;
 import io.concordcache.hibernate.compat.LoadListenerAdapter;
 import io.concordcache.hibernate.compat.MultiLoadDecorator;
@@ -135,6 +136,7 @@ final class SessionFactoryCache implements RegionContext {
                 (session, entity, ids) -> TransactionSync.of(session).reads().beginMultiLoad(entity, ids));
         sessionFactory().getMappingMetamodel().forEachEntityDescriptor(CacheEntryGuard::install);
         FlushPlanDecorators.install(sessionFactory(), invalidator);
+        ConnectionObserver.install(sessionFactory(), this::observe);
         database().start();
 
         StoreConnection store = store();
@@ -235,7 +237,16 @@ final class SessionFactoryCache implements RegionContext {
     }
 
     TransactionSync newTransactionSync(SharedSessionContractImplementor session) {
+        if (session.getJdbcCoordinator() != null) {
+            observe(session); // it is being deserialized
+        }
         return new TransactionSync(session, store(), jtaTransactions);
+    }
+
+    private void observe(SharedSessionContractImplementor session) {
+        ConnectionObserver.observe(
+                session,
+                (owner, jdbc, user) -> TransactionSync.of(owner).connection().onUse(jdbc, user));
     }
 
     @Override

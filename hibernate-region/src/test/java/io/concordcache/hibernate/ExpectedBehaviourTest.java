@@ -4,6 +4,7 @@ import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.member.MemberStore;
@@ -15,6 +16,7 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.SqlResultSetMapping;
 import jakarta.persistence.Tuple;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,6 +32,7 @@ import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.query.NativeQuery;
 import org.hibernate.type.StandardBasicTypes;
 import org.junit.jupiter.api.AfterEach;
@@ -295,12 +298,13 @@ class ExpectedBehaviourTest {
             Product product = new Product(1, "tea");
             session.persist(product);
             session.flush();
-            session.doWork(
-                    connection -> { // simulates a trigger, which Hibernate does not see
-                        try (Statement statement = connection.createStatement()) {
-                            statement.executeUpdate("update Product set name = 'green tea' where id = 1");
-                        }
-                    });
+            // Simulates a trigger, which neither Hibernate nor the cache sees.
+            try (Statement statement = ConnectionObserver.connectionOf((SharedSessionContractImplementor) session)
+                    .createStatement()) {
+                statement.executeUpdate("update Product set name = 'green tea' where id = 1");
+            } catch (SQLException e) {
+                throw new AssertionError(e);
+            }
             session.refresh(product);
             session.persist(new Product(2, "coffee"));
             session.flush();

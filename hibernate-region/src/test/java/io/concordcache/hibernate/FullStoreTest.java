@@ -5,7 +5,7 @@ import static io.concordcache.raft.member.Ballast.LARGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.store.StoreFailures;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.member.Ballast;
 import io.concordcache.raft.member.SmallStores;
@@ -68,7 +68,7 @@ class FullStoreTest {
 
     private void commitsSucceedAndLeaveNothingStale(CacheStore store) throws SQLException {
         await().until(() -> selects(factory, () -> nameOfSecond(CacheMode.NORMAL)) == 0);
-        try (LogLines log = new LogLines(StoreConnection.class.getName())) {
+        try (LogLines log = new LogLines(StoreFailures.class.getName())) {
             Ballast ballast = new Ballast(store);
 
             sql("update Item set name = '" + LARGE + "' where id = 2");

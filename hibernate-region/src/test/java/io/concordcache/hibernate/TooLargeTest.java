@@ -3,7 +3,7 @@ package io.concordcache.hibernate;
 import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.store.StoreFailures;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.node.NodeRegistry;
@@ -29,7 +29,7 @@ class TooLargeTest {
 
     private final Databases database = new Databases();
     private final List<String> warnings = new CopyOnWriteArrayList<>();
-    private final Logger logger = Logger.getLogger(StoreConnection.class.getName());
+    private final Logger logger = Logger.getLogger(StoreFailures.class.getName());
     private SessionFactory a;
 
     private final Handler handler = new Handler() {

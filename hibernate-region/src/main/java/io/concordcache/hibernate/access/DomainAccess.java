@@ -269,8 +269,8 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     private boolean send(TransactionSync transaction, Bytes state, BooleanSupplier sending) {
-        return (isWatched() || transaction.locks().hasPending())
-                ? transaction.reads().sendAfterCommit(state, sending)
+        return (isWatched() || transaction.mayReadOwnChanges())
+                ? transaction.sendAfterCommit(state, sending)
                 : sending.getAsBoolean();
     }
 

@@ -36,6 +36,11 @@ public final class Callers {
         return isInCall(frame -> frame.getMethodName().startsWith("upsert"));
     }
 
+    /** Returns whether Hibernate flushes because the transaction commits. */
+    public static boolean isCommit() {
+        return isInCall(frame -> Coupling.BEFORE_COMPLETION.hasName(frame.getMethodName()));
+    }
+
     /** Returns whether the application evicts all entities or regions. */
     public static boolean isEvictionOfAll() {
         return StackWalker.getInstance()

@@ -43,6 +43,15 @@ enum Coupling {
     MUTATION_TABLE(Need.ALWAYS, "sql.model.MutationOperation#getTableDetails/0"),
     MUTATION_ROLE(Need.ALWAYS, "sql.model.GraphMutationTarget#getRolePath/0", "sql.model.MutationTarget#getRolePath/0"),
     SCHEMA_TARGET(Need.ALWAYS, "tool.schema.internal.HibernateSchemaManagementTool#customTarget"),
+    COORDINATOR_BUILDER(
+            Need.ALWAYS,
+            "internal.SessionFactoryImpl#transactionCoordinatorBuilder",
+            "internal.FastSessionServices#transactionCoordinatorBuilder"),
+    SESSION_SERVICES(Need.BEFORE_7, "engine.spi.SessionFactoryImplementor#getFastSessionServices/0"),
+    BUILD_COORDINATOR(
+            Need.ALWAYS, "resource.transaction.spi.TransactionCoordinatorBuilder#buildTransactionCoordinator/2"),
+    LOGICAL_CONNECTION(Need.ALWAYS, "engine.jdbc.internal.JdbcCoordinatorImpl#logicalConnection"),
+    PHYSICAL_CONNECTION(Need.ALWAYS, "resource.jdbc.spi.LogicalConnectionImplementor#getPhysicalConnection/0"),
     STATELESS_REFRESH(Need.ALWAYS, "internal.StatelessSessionImpl#refresh/3"),
 
     QUERY_SQL(Need.QUERY_CACHE, "cache.spi.QueryKey#sqlQueryString"),
@@ -100,11 +109,13 @@ enum Coupling {
 
     NATURAL_ID_CHECK(Need.SPEED, "engine.spi.NaturalIdResolutions#cacheResolutionFromLoad/3"),
     MULTI_NATURAL_ID_LOAD(Need.SPEED, "loader.ast.spi.MultiNaturalIdLoader#multiLoad/3"),
+    BEFORE_COMPLETION(Need.SPEED, "resource.jdbc.spi.JdbcSessionOwner#beforeTransactionCompletion/0"),
     TRANSIENCE_CHECK(Need.SPEED, "persister.entity.EntityPersister#isTransient/2");
 
     /** When a member must exist. */
     enum Need {
         ALWAYS,
+        BEFORE_7,
         BEFORE_7_2,
         FROM_7,
         FROM_7_4,

@@ -41,9 +41,8 @@ public final class CouplingCheck {
         if (!HibernateVersion.isAtLeast(7, 2)) {
             found.addAll(Coupling.missing(Coupling.Need.BEFORE_7_2));
         }
-        if (HibernateVersion.isAtLeast(7, 0)) {
-            found.addAll(Coupling.missing(Coupling.Need.FROM_7));
-        }
+        found.addAll(
+                Coupling.missing(HibernateVersion.isAtLeast(7, 0) ? Coupling.Need.FROM_7 : Coupling.Need.BEFORE_7));
         if (HibernateVersion.isAtLeast(7, 4)) {
             found.addAll(Coupling.missing(Coupling.Need.FROM_7_4));
         }

@@ -60,4 +60,9 @@ final class Proxies {
             Members.set(field, owner, of(((Field) field).getType(), target, advice));
         }
     }
+
+    /** Returns the decorated object, or the argument if it is no proxy. */
+    static Object targetOf(Object service) {
+        return isProxy(service) ? ((Handler) Proxy.getInvocationHandler(service)).target : service;
+    }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.database;
 
+import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.SqlNames;
@@ -137,8 +138,7 @@ public final class DatabaseProbe {
         }
         nextAttemptNanos = began + RETRY_NANOS;
         try {
-            Connection connection =
-                    session.getJdbcCoordinator().getLogicalConnection().getPhysicalConnection();
+            Connection connection = ConnectionObserver.connectionOf(session);
             DatabaseSchema found = isDue ? known : SchemaReader.read(connection, mapping, known, Set.of(table));
             if (isDue || !found.unknownTables().contains(table)) {
                 update(known, SchemaReader.read(connection, mapping, found, found.unknownTables()));

@@ -5,6 +5,7 @@ import io.concordcache.hibernate.config.RegionConfiguration;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.store.StoreFailures;
 import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.core.Amendment;
@@ -77,7 +78,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
         try {
             var unused = opened();
         } catch (RequestRejectedException e) {
-            if (!StoreConnection.isFull(e)) {
+            if (!StoreFailures.isFull(e)) {
                 throw new CacheException("region " + context.qualify(name) + " cannot be opened: " + e.getMessage(), e);
             }
             store().reopenLater(this);

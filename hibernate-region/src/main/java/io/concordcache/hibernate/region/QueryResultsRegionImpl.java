@@ -100,8 +100,9 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             BooleanSupplier send = () -> writer().offer(
                             name,
                             new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, Expiry.BY_RULE)));
-            var unused = (hasChanges || context().settings().sqlChanges().isEnabled())
-                    ? TransactionSync.of(session).reads().sendAfterCommit(bytes, send)
+            var unused = (TransactionSync.of(session).mayReadOwnChanges()
+                            || context().settings().sqlChanges().isEnabled())
+                    ? TransactionSync.of(session).sendAfterCommit(bytes, send)
                     : send.getAsBoolean();
         }
     }

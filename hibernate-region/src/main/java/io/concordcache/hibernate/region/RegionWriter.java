@@ -3,6 +3,7 @@ package io.concordcache.hibernate.region;
 import io.concordcache.hibernate.store.BestEffort;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.store.StoreFailures;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
@@ -115,7 +116,7 @@ public final class RegionWriter {
                     }
                     forgetSent(key);
                     // A query result may also have been meant to replace the entry.
-                    return failure != null && StoreConnection.isFull(failure) ? evict(key) : ifRefused.get();
+                    return failure != null && StoreFailures.isFull(failure) ? evict(key) : ifRefused.get();
                 })
                 .thenCompose(next -> next);
     }

@@ -45,6 +45,13 @@ final class PathChecks {
     /** The checks do not see the transaction's own moves, so the selects must. */
     private void coverOwnMoves(String table, Dependency reader) {
         SessionLocks locks = context.locks();
+        if (!locks.isDeferred()) {
+            context.cache()
+                    .warnOnce(
+                            "A delete in a stateless session, or outside the session's own transaction, clears all cached entries of "
+                                    + reader.role().label() + ", because it cascades through " + table
+                                    + ". If that is frequent, use an ordinary session");
+        }
         if (!locks.detectsConflicts()) {
             throw new UnknownKeysException(ClearCause.CASCADE);
         }

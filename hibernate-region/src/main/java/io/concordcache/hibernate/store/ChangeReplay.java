@@ -25,8 +25,8 @@ public final class ChangeReplay {
      * @throws StoreException if the store does not acknowledge the lock
      */
     public static void invalidate(StoreConnection store, Collection<Outbox.Item> items, ClearCause cause) {
-        StoreConnection.LockResult result = lockAndUnlock(store, items, cause);
-        if (result == StoreConnection.LockResult.TOO_LARGE) {
+        LockClient.LockResult result = lockAndUnlock(store, items, cause);
+        if (result == LockClient.LockResult.TOO_LARGE) {
             // A query space without an entry is treated as changed.
             result = lockAndUnlock(
                     store,
@@ -35,12 +35,12 @@ public final class ChangeReplay {
                             .toList(),
                     ClearCause.TOO_MANY_ROWS);
         }
-        if (result != StoreConnection.LockResult.YES) {
+        if (result != LockClient.LockResult.YES) {
             throw new CacheException("a region was destroyed while its changes were being invalidated");
         }
     }
 
-    private static StoreConnection.LockResult lockAndUnlock(
+    private static LockClient.LockResult lockAndUnlock(
             StoreConnection store, Collection<Outbox.Item> items, ClearCause cause) {
         LockBuilder builder = new LockBuilder(store.clearer().hasPrefixLocks());
         Set<Slot> spaces = new TreeSet<>();
@@ -68,14 +68,14 @@ public final class ChangeReplay {
             }
         }
         if (builder.isEmpty()) {
-            return StoreConnection.LockResult.YES;
+            return LockClient.LockResult.YES;
         }
         LockId id = store.newLockId();
-        StoreConnection.LockResult result =
-                store.lock(builder.build(id, RoleClearer.LOCK_MILLIS, List.of()), new BitSet());
-        if (result == StoreConnection.LockResult.YES) {
+        LockClient.LockResult result =
+                store.locks().lock(builder.build(id, RoleClearer.LOCK_MILLIS, List.of()), new BitSet());
+        if (result == LockClient.LockResult.YES) {
             cleared.forEach(role -> store.clearer().count(role, cause));
-            store.unlock(id, List.of(), List.copyOf(spaces), Set.of());
+            store.locks().unlock(id, List.of(), List.copyOf(spaces), Set.of());
         }
         return result;
     }

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.store;
 
+import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.Connections;
 import io.concordcache.raft.core.Bytes;
@@ -96,8 +97,7 @@ public final class JdbcOutbox implements Outbox {
 
     @Override
     public void write(SharedSessionContractImplementor session, List<Item> items) {
-        Connection connection =
-                session.getJdbcCoordinator().getLogicalConnection().getPhysicalConnection();
+        Connection connection = ConnectionObserver.connectionOf(session);
         try (PreparedStatement statement = connection.prepareStatement(insert)) {
             for (Item item : items) {
                 statement.setString(1, UUID.randomUUID().toString());

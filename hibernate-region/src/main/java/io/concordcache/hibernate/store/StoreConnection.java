@@ -10,7 +10,6 @@ import io.concordcache.raft.config.ManagerUri;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
@@ -27,14 +26,11 @@ import io.concordcache.raft.store.StoreException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -54,8 +50,6 @@ public final class StoreConnection implements AutoCloseable {
     /** The maximum number of loads in flight; further loads are dropped. */
     private static final int MAX_OFFERED = 4_096;
 
-    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     /** The delay between attempts to create regions in a full store. */
     private static final Duration FULL_RETRY_DELAY = Duration.ofSeconds(2);
 
@@ -69,8 +63,8 @@ public final class StoreConnection implements AutoCloseable {
     private final AtomicLong lockSequence = new AtomicLong();
     private final AtomicLong generation = new AtomicLong();
     private final AtomicInteger offered = new AtomicInteger();
-    private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
-    private final Set<RegionHandle> tooLarge = ConcurrentHashMap.newKeySet();
+    private final StoreFailures failures;
+    private final LockClient locks;
 
     /** Regions that were destroyed, or could not be opened yet. */
     private final Set<RegionHandle> reopening = ConcurrentHashMap.newKeySet();
@@ -98,6 +92,14 @@ public final class StoreConnection implements AutoCloseable {
         this.allowed = admitted;
         this.clearer = new RoleClearer(store, timer, this::newLockId);
         this.recovery = new RegionRecovery(store, clearer, timer, settings.lockTimeout());
+        this.failures = new StoreFailures(store);
+        this.locks = new LockClient(
+                store,
+                settings,
+                timer,
+                failures,
+                new LockClient.Repairs(
+                        roles -> clear(roles, ClearCause.OUTAGE), this::clearLater, clearer::forgetLevel));
         this.outages = store.onOutageChange(this::outageChanged);
         if (store.outage() != null) {
             recovery.request();
@@ -241,20 +243,10 @@ public final class StoreConnection implements AutoCloseable {
             if (StoreCacheHandle.isMissing(e)) {
                 reopenLater(region);
             } else {
-                warn("Region " + region.getName() + " cannot be read; sessions read from the database instead", e);
+                failures.warn(
+                        "Region " + region.getName() + " cannot be read; sessions read from the database instead", e);
             }
             return null;
-        }
-    }
-
-    /** Logs at most one warning a minute, and none during an outage, which the store logs itself. */
-    private void warn(String what, Throwable why) {
-        long now = System.nanoTime();
-        long next = nextWarningNanos.get();
-        if (store.outage() == null
-                && now - next >= 0
-                && nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
-            LOG.warn("{}: {}", what, why.getMessage());
         }
     }
 
@@ -278,8 +270,8 @@ public final class StoreConnection implements AutoCloseable {
             try {
                 region.reopen();
             } catch (StoreException | CacheException e) {
-                warn("Region " + region.getName() + " cannot be opened yet", e);
-                if (isFull(e) && reopening.add(region) && isRetryDue.compareAndSet(false, true)) {
+                failures.warn("Region " + region.getName() + " cannot be opened yet", e);
+                if (StoreFailures.isFull(e) && reopening.add(region) && isRetryDue.compareAndSet(false, true)) {
                     var unused = timer.schedule(
                             () -> {
                                 isRetryDue.set(false);
@@ -298,6 +290,10 @@ public final class StoreConnection implements AutoCloseable {
         }
         offered.incrementAndGet();
         return store.submit(command).whenComplete((outcomes, failure) -> onOfferCompleted(region, failure));
+    }
+
+    public LockClient locks() {
+        return locks;
     }
 
     public RoleClearer clearer() {
@@ -337,182 +333,20 @@ public final class StoreConnection implements AutoCloseable {
 
     private void onOfferCompleted(RegionHandle region, @Nullable Throwable failure) {
         offered.decrementAndGet();
-        if (failure != null && Causes.of(failure) instanceof RequestRejectedException e && isTooLarge(e)) {
-            warnTooLarge(region, e);
-        } else if (failure != null && isFull(failure)) {
-            warn("Loads are not cached while the store is full (region " + region.getName() + ")", Causes.of(failure));
+        if (failure != null
+                && Causes.of(failure) instanceof RequestRejectedException e
+                && StoreFailures.isTooLarge(e)) {
+            failures.warnTooLarge(region, e);
+        } else if (failure != null && StoreFailures.isFull(failure)) {
+            failures.warn(
+                    "Loads are not cached while the store is full (region " + region.getName() + ")",
+                    Causes.of(failure));
         }
-    }
-
-    /** Returns whether a command failed because the store has reached its budget. */
-    public static boolean isFull(Throwable failure) {
-        return Causes.of(failure) instanceof RequestRejectedException e
-                && e.reason() == RequestRejectedException.Reason.STORE_FULL;
-    }
-
-    private static boolean isTooLarge(RequestRejectedException e) {
-        return switch (e.reason()) {
-            case KEY_TOO_LARGE, VALUE_TOO_LARGE, BATCH_TOO_LARGE -> true;
-            case NO_SUCH_CACHE,
-                    NO_CLUSTER,
-                    STORE_CLOSED,
-                    UNAUTHENTICATED,
-                    FORBIDDEN,
-                    TOO_MANY_CACHES,
-                    PARTITIONED,
-                    NOT_OWNER,
-                    NOT_UNDERSTOOD,
-                    STORE_FULL -> false;
-        };
-    }
-
-    private void warnTooLarge(RegionHandle region, RequestRejectedException e) {
-        if (tooLarge.add(region)) {
-            LOG.warn(
-                    "An entry of region {} is too large for the store and is read from the database each time: {}."
-                            + " Raise the limit, or do not cache it",
-                    region.getName(),
-                    e.getMessage());
-        }
-    }
-
-    /**
-     * Acquires a soft lock, and waits for the outcome.
-     *
-     * @param failedChecks receives the indexes of the lock's checks that have found a write
-     * @throws CacheException if the transaction must be rolled back
-     * @throws StoreException if the store does not acknowledge the lock
-     */
-    public LockResult lock(Command.SoftLock lock, BitSet failedChecks) {
-        try {
-            Outcome outcome = store.execute(lock);
-            Bytes failed = outcome.beforeValue();
-            if (failed != null) {
-                failedChecks.or(BitSet.valueOf(failed.unwrap()));
-            }
-            return switch (outcome.status()) {
-                case HELD -> LockResult.YES;
-                case NO_CACHE -> LockResult.NO_REGION;
-                case FAILED, LOCKED, MOVED ->
-                    throw new CacheException("this transaction's soft lock expired before the commit, after "
-                            + settings.lockTimeout().toMillis() + " ms; it must be rolled back" + " (setting "
-                            + RegionSettings.PREFIX + "lock-timeout)");
-            };
-        } catch (RequestRejectedException e) {
-            if (isTooLarge(e) || isFull(e)) { // a full store rejects only a lock that needs several log entries
-                return LockResult.TOO_LARGE;
-            }
-            if (e.reason() == RequestRejectedException.Reason.NOT_UNDERSTOOD
-                    && lock.level() == FeatureLevel.PREFIX_LOCKS) {
-                clearer.forgetLevel();
-                return LockResult.NO_REGION;
-            }
-            throw e;
-        }
-    }
-
-    /** Releases a soft lock that may be held, without waiting. */
-    public void abandon(LockId id) {
-        release(new Command.SoftUnlock(id, List.of(), List.of()), deadline(), Set.of());
-    }
-
-    /**
-     * Applies the failure policy to a transaction whose lock was not acknowledged.
-     *
-     * @throws CacheException if the transaction must be rolled back
-     */
-    public void checkMayCommitUnlocked(StoreException e) {
-        if (settings.onUnavailable() == LockFailurePolicy.FAIL) {
-            throw new CacheException(
-                    "the second-level cache did not acknowledge this transaction's changes, and other nodes might"
-                            + " read stale data, so it must be rolled back; retry the transaction (setting "
-                            + RegionSettings.PREFIX + "on-unavailable): " + e.getMessage(),
-                    e);
-        }
-        warn("A transaction is committing without a lock in the second-level cache", e);
     }
 
     /** Registers a transaction that is about to commit without a lock. */
     public RegionRecovery.UnlockedWrite beginUnlockedWrite() {
         return recovery.begin();
-    }
-
-    /** The result of a soft lock request. */
-    public enum LockResult {
-        YES,
-        /** A region was destroyed, or the store was replaced; nothing is locked. */
-        NO_REGION,
-        /** A key, or the request as a whole, exceeds the store's limits; nothing is locked. */
-        TOO_LARGE
-    }
-
-    private long deadline() {
-        return System.nanoTime() + settings.lockTimeout().toNanos();
-    }
-
-    /** A value that a transaction wrote, to be cached when its lock is released. */
-    public record WrittenValue(RegionHandle region, Command.Fill fill) {
-        private int size() {
-            return fill.value().length();
-        }
-    }
-
-    /**
-     * Releases a soft lock and caches the written values, except those too large for the store. Waits up to the
-     * operation timeout, then retries in the background until the lock expires.
-     *
-     * @param roles are cleared if the store has lost the lock, because others may then have cached the old state
-     */
-    public void unlock(LockId id, List<WrittenValue> written, List<Slot> marks, Set<RoleHandle> roles) {
-        List<WrittenValue> largestFirst = new ArrayList<>(written);
-        largestFirst.sort(Comparator.comparingInt(WrittenValue::size).reversed());
-        long began = System.nanoTime();
-        try {
-            while (!tryUnlock(id, largestFirst, marks, roles)) {
-                largestFirst.remove(0);
-            }
-        } catch (StoreException e) {
-            LOG.warn(
-                    "Releasing a soft lock failed; retrying, and reading the locked entries from the database meanwhile: {}",
-                    e.getMessage());
-            release(new Command.SoftUnlock(id, List.of(), marks), deadline(), roles);
-        }
-        roles.stream().map(RoleHandle::region).distinct().forEach(region -> region.recordWaitSince(began));
-    }
-
-    /** Returns false if the caller should retry without the first value. */
-    private boolean tryUnlock(LockId id, List<WrittenValue> written, List<Slot> marks, Set<RoleHandle> roles) {
-        try {
-            Outcome outcome = store.execute(new Command.SoftUnlock(
-                    id, written.stream().map(WrittenValue::fill).toList(), marks));
-            if (outcome.status() != Outcome.Status.HELD) {
-                clear(roles, ClearCause.OUTAGE);
-            }
-            return true;
-        } catch (RequestRejectedException e) {
-            if (written.isEmpty() || !(isTooLarge(e) || isFull(e))) {
-                throw e;
-            }
-            if (isFull(e)) { // the leader drops the fills itself, unless they need several log entries
-                written.subList(1, written.size()).clear();
-                return false;
-            }
-            warnTooLarge(written.get(0).region, e);
-            if (e.reason() == RequestRejectedException.Reason.BATCH_TOO_LARGE) {
-                written.subList(1, written.size() / 2 + 1).clear(); // too large in total, so drop half at once
-            }
-            return false;
-        }
-    }
-
-    private void release(Command.SoftUnlock unlock, long deadline, Set<RoleHandle> roles) {
-        var unused = store.submit(unlock).whenComplete((outcomes, failure) -> {
-            if (failure != null && System.nanoTime() - deadline < 0) {
-                var unusedToo = timer.schedule(() -> release(unlock, deadline, roles), RetryTimer.RETRY_DELAY);
-            } else if (failure != null || outcomes.get(0).status() != Outcome.Status.HELD) {
-                clearLater(roles);
-            }
-        });
     }
 
     /** Clears roles now if the store is available, and otherwise as {@link #clearLater} does. */

@@ -1,11 +1,9 @@
 package io.concordcache.hibernate.transaction;
 
-import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.raft.core.Bytes;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -20,13 +18,13 @@ final class DeferredLoads implements Synchronization {
     private static final int OVERHEAD_BYTES = 200;
 
     private final List<Runnable> loads = new ArrayList<>();
-    private final SharedSessionContractImplementor session;
+    private final SessionConnection connection;
     private long bytes;
     private boolean canCommit;
     private volatile boolean hasEnded;
 
-    DeferredLoads(SharedSessionContractImplementor session) {
-        this.session = session;
+    DeferredLoads(SessionConnection connection) {
+        this.connection = connection;
     }
 
     /** Returns whether JTA has a transaction, in which the connection is enlisted even if the session has not joined it. */
@@ -57,21 +55,7 @@ final class DeferredLoads implements Synchronization {
 
     @Override
     public void beforeCompletion() {
-        try {
-            canCommit = !isAborted();
-        } catch (SQLException | RuntimeException e) {
-            canCommit = false;
-        }
-    }
-
-    private boolean isAborted() throws SQLException {
-        if (!SessionInternals.abortsOnError(session)) {
-            return false;
-        }
-        boolean isAborted = SessionInternals.isAborted(
-                session.getJdbcCoordinator().getLogicalConnection().getPhysicalConnection());
-        session.getJdbcCoordinator().afterStatementExecution();
-        return isAborted;
+        canCommit = connection.canCommit();
     }
 
     /** A transaction manager may call this on its own thread for a rollback. */

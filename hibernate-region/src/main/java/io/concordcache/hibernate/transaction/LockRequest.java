@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.LockBuilder;
+import io.concordcache.hibernate.store.LockClient;
 import io.concordcache.hibernate.store.Outbox;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RoleHandle;
@@ -60,8 +61,8 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
 
     /** Returns false if the keys are too large or too many. */
     private boolean tryLock(StoreConnection store, LockId id, long timeoutMillis, BitSet failed) {
-        StoreConnection.LockResult locked = send(store, id, timeoutMillis, failed);
-        if (locked == StoreConnection.LockResult.NO_REGION) {
+        LockClient.LockResult locked = send(store, id, timeoutMillis, failed);
+        if (locked == LockClient.LockResult.NO_REGION) {
             regions().forEach(RegionHandle::reopen);
             locked = send(store, id, timeoutMillis, failed);
         }
@@ -84,20 +85,23 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
                 keys.stream().filter(target -> target.region().isTimestamps()).toList(), all, List.of());
     }
 
-    private StoreConnection.LockResult send(StoreConnection store, LockId id, long timeoutMillis, BitSet failed) {
+    private LockClient.LockResult send(StoreConnection store, LockId id, long timeoutMillis, BitSet failed) {
         boolean hasPrefixLocks = store.clearer().hasPrefixLocks();
         LockBuilder builder = new LockBuilder(hasPrefixLocks);
         keys.forEach(target -> builder.addKey(target.region().slot(target.key())));
         roleLocks.forEach((role, lock) -> builder.addRole(role.region().cacheId(), role, lock));
         failed.set(0, checks.size(), !hasPrefixLocks);
-        return store.lock(
-                builder.build(
-                        id,
-                        timeoutMillis,
-                        hasPrefixLocks
-                                ? checks.stream().map(ConflictCheck::toCommand).toList()
-                                : List.of()),
-                failed);
+        return store.locks()
+                .lock(
+                        builder.build(
+                                id,
+                                timeoutMillis,
+                                hasPrefixLocks
+                                        ? checks.stream()
+                                                .map(ConflictCheck::toCommand)
+                                                .toList()
+                                        : List.of()),
+                        failed);
     }
 
     List<Outbox.Item> toOutboxItems() {

@@ -1,24 +1,21 @@
 package io.concordcache.hibernate.transaction;
 
+import io.concordcache.hibernate.compat.Callers;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
-import io.concordcache.raft.core.Slot;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.hibernate.SessionEventListener;
@@ -55,16 +52,12 @@ public final class SessionLocks {
     private final SharedSessionContractImplementor session;
     private final StoreConnection store;
     private final TransactionLock lock;
-    private final Map<LockTarget, Optional<Bytes>> items = new LinkedHashMap<>();
-    /** The state of entities that the transaction inserted, then refreshed, and has not changed since. */
-    private final Map<LockTarget, Bytes> refreshed = new HashMap<>();
+    private final LockedEntries items = new LockedEntries();
+    private final Supplier<SessionConnection> connection;
 
     private final RoleLocks roles;
     private final ConditionalLocks conditional = new ConditionalLocks();
     private final SessionRows rows;
-
-    /** The roles whose rows may differ from the state that Hibernate reports as written. */
-    private final Set<RoleHandle> withoutFills = new HashSet<>();
 
     private final Set<LockTarget> spaces = new LinkedHashSet<>();
     /** The spaces for which Hibernate has made the first of its two calls. */
@@ -84,7 +77,9 @@ public final class SessionLocks {
     SessionLocks(
             SharedSessionContractImplementor session,
             StoreConnection store,
-            Supplier<SharedTransaction<SessionLocks>> transaction) {
+            Supplier<SharedTransaction<SessionLocks>> transaction,
+            Supplier<SessionConnection> connection) {
+        this.connection = connection;
         this.session = session;
         this.store = store;
         this.transaction = transaction;
@@ -121,6 +116,7 @@ public final class SessionLocks {
         if (mode == Mode.DEFERRED) {
             rows.settle();
             mode = Mode.COMMITTING;
+            discardFillsIfAborted();
         }
         if (purpose == Purpose.WRITE && hasChanged()) {
             List<ConflictCheck> failed = lock.acquireOrProceed(allLocks());
@@ -133,7 +129,7 @@ public final class SessionLocks {
     }
 
     private LockRequest allLocks() {
-        List<LockTarget> places = new ArrayList<>(items.keySet());
+        List<LockTarget> places = new ArrayList<>(items.keys());
         places.addAll(spaces);
         return new LockRequest(places, roles.asMap(), conditional.checks());
     }
@@ -242,7 +238,7 @@ public final class SessionLocks {
             return false;
         }
         LockTarget place = new LockTarget(role, key);
-        return shared.findWriter(each -> each.changedSince(role) == 0 || each.items.containsKey(place)) != null;
+        return shared.findWriter(each -> each.changedSince(role) == 0 || each.items.contains(place)) != null;
     }
 
     /** Returns the timestamp from which the transaction may have changed the role's entries without knowing their keys, or {@link Long#MAX_VALUE}. */
@@ -277,7 +273,7 @@ public final class SessionLocks {
 
     /** Locks keys whose change Hibernate does not know of. */
     public void lockUnreported(RoleHandle role, List<Bytes> keys) {
-        withoutFills.add(role);
+        items.discardFills(role);
         lockAliases(role, keys);
     }
 
@@ -297,9 +293,12 @@ public final class SessionLocks {
             return;
         }
         LockTarget place = new LockTarget(role, key);
-        refreshed.remove(place);
         transaction.get().addWriter(this);
-        if (items.putIfAbsent(place, Optional.empty()) == null && mode != Mode.DEFERRED) {
+        boolean isNew = items.add(place);
+        if (isNew && connection.get().isExposed() && !Callers.isCommit()) {
+            discardFillsSoFar();
+        }
+        if (isNew && mode != Mode.DEFERRED) {
             lockNow(place);
         }
     }
@@ -340,7 +339,18 @@ public final class SessionLocks {
 
     /** Keeps the commit from caching the written state of a role. */
     public void discardFills(RoleHandle role) {
-        withoutFills.add(role);
+        items.discardFills(role);
+    }
+
+    /** The same for all keys that are locked by now, because their statements may be rolled back although the transaction commits. */
+    void discardFillsSoFar() {
+        items.discardFillsSoFar();
+    }
+
+    private void discardFillsIfAborted() {
+        if (!items.isEmpty() && !connection.get().canCommit()) {
+            discardFillsSoFar();
+        }
     }
 
     public boolean detectsConflicts() {
@@ -406,14 +416,13 @@ public final class SessionLocks {
      */
     public boolean fill(RoleHandle role, Bytes key, @Nullable Bytes value) {
         LockTarget place = new LockTarget(role, key);
-        if (!items.containsKey(place)) {
-            SessionLocks holder = transaction.get().findWriter(each -> each.items.containsKey(place));
+        if (!items.contains(place)) {
+            SessionLocks holder = transaction.get().findWriter(each -> each.items.contains(place));
             return holder != null && holder.fill(role, key, value);
         }
-        Bytes last = refreshed.getOrDefault(place, value);
-        boolean locked = items.computeIfPresent(place, (same, before) -> Optional.ofNullable(last)) != null;
+        boolean isFilled = items.fill(place, value);
         finishChange(place);
-        return locked && last != null;
+        return isFilled;
     }
 
     /**
@@ -421,16 +430,13 @@ public final class SessionLocks {
      * again.
      */
     public void recordRefresh(RoleHandle role, Bytes key, Bytes value) {
-        LockTarget place = new LockTarget(role, key);
-        if (items.containsKey(place)) {
-            refreshed.put(place, value);
-        }
+        items.recordRefresh(new LockTarget(role, key), value);
     }
 
     /** Marks the change of a key as finished, and discards any value that the transaction wrote to it earlier. */
     public void release(RoleHandle role, Bytes key) {
         LockTarget place = new LockTarget(role, key);
-        items.computeIfPresent(place, (same, before) -> Optional.ofNullable(refreshed.get(place)));
+        items.fill(place, null);
         finishChange(place);
     }
 
@@ -448,7 +454,7 @@ public final class SessionLocks {
         session.getTransactionCoordinator().getLocalSynchronizations().registerSynchronization(new Synchronization() {
             @Override
             public void beforeCompletion() {
-                // the locks are already held
+                discardFillsIfAborted();
             }
 
             @Override
@@ -469,35 +475,24 @@ public final class SessionLocks {
     void complete(boolean successful) {
         LockId held = lock.heldId();
         if (held != null) {
-            List<StoreConnection.WrittenValue> written = new ArrayList<>();
-            if (successful) {
-                items.forEach((place, value) -> {
-                    if (value.isPresent()
-                            && place.region().isOpen()
-                            && !roles.asMap().containsKey(place.role())
-                            && !withoutFills.contains(place.role())) {
-                        Slot slot = place.region().slot(place.key());
-                        written.add(
-                                new StoreConnection.WrittenValue(place.region(), new Command.Fill(slot, value.get())));
-                    }
-                });
-            }
-            store.unlock(
-                    held,
-                    written,
-                    spaces.stream()
-                            .filter(place -> place.region().isOpen())
-                            .map(place -> place.region().slot(place.key()))
-                            .toList(),
-                    allLocks().roles());
+            roles.asMap().keySet().forEach(items::discardFills);
+            store.locks()
+                    .unlock(
+                            held,
+                            successful ? items.writtenValues() : List.of(),
+                            spaces.stream()
+                                    .filter(place -> place.region().isOpen())
+                                    .map(place -> place.region().slot(place.key()))
+                                    .toList(),
+                            allLocks().roles());
             roles.countClears();
         }
         lock.reset();
         items.clear();
-        refreshed.clear();
+
         roles.restore(Map.of());
         conditional.clear();
-        withoutFills.clear();
+
         rows.afterCompletion();
         if (!successful) {
             rows.recordRollback(transaction.get().startTimestamp());

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.persister.entity.EntityPersister;
@@ -48,6 +49,7 @@ public final class SessionReads {
 
     private final SharedSessionContractImplementor session;
     private final LoadQueue queue;
+    private final Supplier<SessionConnection> connection;
     private final BooleanSupplier isInTransaction;
     private final Map<RegionHandle, RegionReads> regions = new HashMap<>();
 
@@ -63,7 +65,12 @@ public final class SessionReads {
     private boolean hasQueuedLoads;
 
     /** @param isInTransaction whether a transaction is running whose end will call {@link #reset} */
-    SessionReads(SharedSessionContractImplementor session, LoadQueue queue, BooleanSupplier isInTransaction) {
+    SessionReads(
+            SharedSessionContractImplementor session,
+            LoadQueue queue,
+            BooleanSupplier isInTransaction,
+            Supplier<SessionConnection> connection) {
+        this.connection = connection;
         this.session = session;
         this.isInTransaction = isInTransaction;
         this.queue = queue;
@@ -170,14 +177,14 @@ public final class SessionReads {
         }
     }
 
-    /** Sends a loaded value when the transaction has committed, or without one at once. Returns false if it was dropped. */
-    public boolean sendAfterCommit(Bytes value, BooleanSupplier send) {
+    /** See {@link TransactionSync#sendAfterCommit}. */
+    boolean sendAfterCommit(Bytes value, BooleanSupplier send) {
         if (!session.isTransactionInProgress()) {
             return !DeferredLoads.mayBeInUnjoinedTransaction(session) && send.getAsBoolean();
         }
         DeferredLoads loads = deferredLoads;
         if (loads == null || loads.hasEnded()) {
-            loads = new DeferredLoads(session);
+            loads = new DeferredLoads(connection.get());
             deferredLoads = loads;
             if (!isInTransaction.getAsBoolean()) {
                 session.getTransactionCoordinator().getLocalSynchronizations().registerSynchronization(loads);

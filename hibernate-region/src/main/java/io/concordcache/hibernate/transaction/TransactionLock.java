@@ -77,7 +77,7 @@ final class TransactionLock {
             return true;
         } catch (StoreException e) {
             if (!(e instanceof StoreUnavailableException)) {
-                store.abandon(id);
+                store.locks().abandon(id);
             }
             store.clearLater(allLocks.get().roles()); // a refresh may follow a change outside Hibernate
             return false;
@@ -114,14 +114,14 @@ final class TransactionLock {
                 lock = null;
                 // In an outage every writer gets here at once, so retry the release only if the lock may be held.
                 if (!(e instanceof StoreUnavailableException)) {
-                    store.abandon(id);
+                    store.locks().abandon(id);
                 }
             }
-            store.checkMayCommitUnlocked(e);
+            store.locks().checkMayCommitUnlocked(e);
             // Abandoning the lock also gives up all the keys that it already held.
             proceedUnlocked(allLocks.get());
             if (!isFirst) {
-                store.abandon(id);
+                store.locks().abandon(id);
             }
             return request.checks();
         }

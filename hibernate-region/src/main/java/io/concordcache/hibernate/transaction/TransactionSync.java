@@ -1,6 +1,8 @@
 package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.raft.core.Bytes;
+import java.util.function.BooleanSupplier;
 import org.hibernate.cache.spi.CacheTransactionSynchronization;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.hibernate.engine.jdbc.spi.JdbcCoordinator;
@@ -14,6 +16,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     private final SessionLocks locks;
     private final LoadOrigin origin;
     private final SessionReads reads;
+    private final SessionConnection connection;
     private SharedTransaction<SessionLocks> own;
 
     public TransactionSync(
@@ -24,23 +27,43 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         this.store = store;
         this.jtaTransactions = jtaTransactions;
         own = new SharedTransaction<>(store.now());
-        locks = new SessionLocks(session, store, this::shared);
+        locks = new SessionLocks(session, store, this::shared, this::connection);
+        connection = new SessionConnection(session, () -> own.writers().forEach(SessionLocks::discardFillsSoFar));
         origin = new LoadOrigin(session);
-        reads = new SessionReads(session, store.loads(), locks::ownsTransaction);
+        reads = new SessionReads(session, store.loads(), locks::ownsTransaction, this::connection);
     }
 
     public static TransactionSync of(SharedSessionContractImplementor session) {
         return (TransactionSync) session.getCacheTransactionSynchronization();
     }
 
-    /** Returns this session's transaction or, for a child session, that of the connection's owner. */
-    private SharedTransaction<SessionLocks> shared() {
+    /** Returns this instance or, for a child session, that of the connection's owner. */
+    private TransactionSync owner() {
         JdbcCoordinator jdbc = session.getJdbcCoordinator(); // null while the session is being constructed
         return jdbc != null
                         && jdbc.getJdbcSessionOwner() instanceof SharedSessionContractImplementor owner
                         && owner != session
-                ? of(owner).shared()
-                : own;
+                ? of(owner)
+                : this;
+    }
+
+    private SharedTransaction<SessionLocks> shared() {
+        return owner().own;
+    }
+
+    public SessionConnection connection() {
+        return owner().connection;
+    }
+
+    /** Returns whether a load may show changes of this transaction, by a trigger or by JDBC. */
+    public boolean mayReadOwnChanges() {
+        return locks.hasPending() || connection().isExposed();
+    }
+
+    /** Sends a loaded value when the transaction has committed, or without one at once. Returns false if it was dropped. */
+    public boolean sendAfterCommit(Bytes value, BooleanSupplier send) {
+        boolean followsFlush = locks.hasPending();
+        return reads.sendAfterCommit(value, () -> !(followsFlush && connection().isExposed()) && send.getAsBoolean());
     }
 
     @Override
@@ -87,6 +110,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         locks.complete(successful);
         reads.afterCompletion(successful);
         locks.onLeave();
+        connection.afterCompletion();
         reads.reset();
     }
 }

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.concordcache.hibernate.OutageStore;
 import io.concordcache.hibernate.Stores;
@@ -13,6 +14,7 @@ import io.concordcache.hibernate.cost.CostEntities.Line;
 import io.concordcache.hibernate.cost.CostEntities.Owner;
 import io.concordcache.hibernate.cost.CostEntities.Token;
 import io.concordcache.hibernate.cost.CostEntities.Visit;
+import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.store.RoleClears;
 import java.sql.Connection;
@@ -133,10 +135,10 @@ class RoleClearsTest {
         }
     }
 
-    /** The plain statement stands for a trigger on the audit table. The canary is the same transaction without the flush. */
+    /** The plain statement stands for a trigger on the audit table.  */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aLoadAfterAFlushIsNotCachedByARollback(boolean flushes) {
+    void aLoadOfOwnChangesIsNotCachedByARollback(boolean flushes) {
         try (Application app = new Application(store, 1, Map.of());
                 Session session = app.factory().openSession()) {
             session.beginTransaction();
@@ -151,7 +153,7 @@ class RoleClearsTest {
             Page.LINES.read(session, 0);
             session.getTransaction().rollback();
 
-            assertThat(app.read(0, 1)).containsExactly(flushes ? "[0]" : "[0x]");
+            assertThat(app.read(0, 1)).containsExactly("[0]");
         }
     }
 
@@ -182,6 +184,35 @@ class RoleClearsTest {
             });
 
             app.write(session -> assertThat(session.find(Headline.class, 1L)).isNull());
+        }
+    }
+
+    @Test
+    void aLoadOfAChangeByJdbcThatASavepointUndoesIsNotCached() {
+        try (Application app = new Application(store, 1, Map.of())) {
+            app.write(session -> {
+                session.persist(new Visit());
+                Connection connection = session.doReturningWork(same -> same);
+                Savepoint savepoint = assertDoesNotThrow(() -> connection.setSavepoint());
+                assertDoesNotThrow(() -> connection.createStatement().execute("update Line set note = 'x'"));
+                assertThat(Page.LINES.read(session, 0)).isEqualTo("[0x]");
+                assertDoesNotThrow(() -> connection.rollback(savepoint));
+            });
+            assertThat(app.read(0, 1)).containsExactly("[0]");
+        }
+    }
+
+    @Test
+    void belowLevel4TheMeterNamesTheFeatureLevel() {
+        try (LocalStore old = Stores.atLevel(System::currentTimeMillis, 3);
+                Application app = new Application(old, 2, Map.of())) {
+            app.read(0, 2);
+            app.write(session -> session.find(Line.class, 0L).owner = session.find(Owner.class, 1L));
+
+            assertThat(app.read(0, 2)).isEqualTo(app.expected(0, 2));
+            assertThat(RoleClears.of(old).counts().keySet())
+                    .isNotEmpty()
+                    .allMatch(each -> each.cause().equals("feature-level"));
         }
     }
 }

@@ -1,0 +1,96 @@
+package io.concordcache.hibernate.compat;
+
+import java.sql.Connection;
+import java.util.function.Consumer;
+import org.hibernate.engine.jdbc.spi.JdbcCoordinator;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.resource.jdbc.internal.LogicalConnectionProvidedImpl;
+import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
+
+/** Reports who takes a session's JDBC connection. The connection itself is not wrapped, because applications cast it to their driver's class. */
+public final class ConnectionObserver {
+    private ConnectionObserver() {}
+
+    /** Who has asked for the connection. */
+    public enum User {
+        /** To run a statement, or to create a value for one. */
+        HIBERNATE,
+        /** Spring, to set or reset a transaction's isolation level and read-only flag. */
+        TRANSACTION_MANAGER,
+        /** By {@code doWork}, {@code JdbcTemplate} or a nested transaction. It may keep the connection. */
+        APPLICATION
+    }
+
+    /** Is called on the session's thread, before the user gets the connection. */
+    public interface Listener {
+        void onUse(SharedSessionContractImplementor owner, Connection connection, User user);
+    }
+
+    /** Calls {@code onOpen} from the constructor of each session that has a connection of its own. */
+    public static void install(SessionFactoryImplementor factory, Consumer<SharedSessionContractImplementor> onOpen) {
+        Object holder =
+                Coupling.COORDINATOR_BUILDER.isMemberOf(factory) ? factory : Coupling.SESSION_SERVICES.get(factory);
+        Proxies.decorate(Coupling.COORDINATOR_BUILDER.member(), holder, (method, arguments, invocation) -> {
+            if (Coupling.BUILD_COORDINATOR.hasName(method)
+                    && arguments[1] instanceof SharedSessionContractImplementor session) {
+                onOpen.accept(session);
+            }
+            return invocation.proceed();
+        });
+    }
+
+    /** Does nothing if the session's connection is already observed. */
+    public static void observe(SharedSessionContractImplementor session, Listener listener) {
+        JdbcCoordinator jdbc = session.getJdbcCoordinator();
+        if (Proxies.isProxy(jdbc.getLogicalConnection())) {
+            return;
+        }
+        Proxies.decorate(Coupling.LOGICAL_CONNECTION.member(), jdbc, (method, arguments, invocation) -> {
+            Object result = invocation.proceed();
+            if (Coupling.PHYSICAL_CONNECTION.hasName(method) && result instanceof Connection connection) {
+                listener.onUse(session, connection, user());
+            }
+            return result;
+        });
+    }
+
+    /** Returns the session's connection, and acquires it if necessary, without reporting that. */
+    public static Connection connectionOf(SharedSessionContractImplementor session) {
+        return logicalConnection(session).getPhysicalConnection();
+    }
+
+    /** Returns whether the application has opened the session with its own connection. */
+    public static boolean isProvided(SharedSessionContractImplementor session) {
+        return logicalConnection(session) instanceof LogicalConnectionProvidedImpl;
+    }
+
+    private static LogicalConnectionImplementor logicalConnection(SharedSessionContractImplementor session) {
+        return (LogicalConnectionImplementor)
+                Proxies.targetOf(session.getJdbcCoordinator().getLogicalConnection());
+    }
+
+    private static User user() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.dropWhile(
+                                frame -> frame.getClassName().startsWith(ConnectionObserver.class.getPackageName()))
+                        .skip(1) // the proxy
+                        .findFirst()
+                        .map(ConnectionObserver::userAt)
+                        .orElse(User.APPLICATION));
+    }
+
+    private static User userAt(StackWalker.StackFrame caller) {
+        String type = caller.getClassName();
+        if (type.startsWith("org.springframework.orm.")) {
+            return switch (caller.getMethodName()) {
+                case "beginTransaction", "resetSessionState", "doBegin", "doCleanupAfterCompletion" ->
+                    User.TRANSACTION_MANAGER;
+                default -> User.APPLICATION;
+            };
+        }
+        boolean runsWork = type.equals(
+                Coupling.LOGICAL_CONNECTION.member().getDeclaringClass().getName());
+        return type.startsWith("org.hibernate.") && !runsWork ? User.HIBERNATE : User.APPLICATION;
+    }
+}

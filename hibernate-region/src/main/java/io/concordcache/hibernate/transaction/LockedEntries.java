@@ -1,0 +1,91 @@
+package io.concordcache.hibernate.transaction;
+
+import io.concordcache.hibernate.store.LockClient;
+import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The keys that one transaction locks, and the state to cache for them when it has committed. Confined to the session's thread. */
+final class LockedEntries {
+    private final Map<LockTarget, Optional<Bytes>> fills = new LinkedHashMap<>();
+
+    /** The state of entities that the transaction inserted, then refreshed, and has not changed since. */
+    private final Map<LockTarget, Bytes> refreshed = new HashMap<>();
+
+    /** The roles whose rows may differ from the state that Hibernate reports as written. */
+    private final Set<RoleHandle> withoutFills = new HashSet<>();
+
+    /** The same holds for this many keys, in the order in which they were locked. */
+    private int discarded;
+
+    /** Returns whether the key is new. */
+    boolean add(LockTarget place) {
+        refreshed.remove(place);
+        return fills.putIfAbsent(place, Optional.empty()) == null;
+    }
+
+    void remove(LockTarget place) {
+        fills.remove(place);
+    }
+
+    boolean contains(LockTarget place) {
+        return fills.containsKey(place);
+    }
+
+    boolean isEmpty() {
+        return fills.isEmpty();
+    }
+
+    Set<LockTarget> keys() {
+        return fills.keySet();
+    }
+
+    /** Replaces the state of a locked key, and returns whether there is one now. */
+    boolean fill(LockTarget place, @Nullable Bytes value) {
+        Bytes last = refreshed.getOrDefault(place, value);
+        return fills.replace(place, Optional.ofNullable(last)) != null && last != null;
+    }
+
+    void recordRefresh(LockTarget place, Bytes value) {
+        if (contains(place)) {
+            refreshed.put(place, value);
+        }
+    }
+
+    void discardFills(RoleHandle role) {
+        withoutFills.add(role);
+    }
+
+    void discardFillsSoFar() {
+        discarded = fills.size();
+    }
+
+    List<LockClient.WrittenValue> writtenValues() {
+        List<LockClient.WrittenValue> written = new ArrayList<>();
+        fills.entrySet().stream().skip(discarded).forEach(each -> {
+            LockTarget place = each.getKey();
+            if (place.region().isOpen() && !withoutFills.contains(place.role())) {
+                each.getValue()
+                        .ifPresent(value -> written.add(new LockClient.WrittenValue(
+                                place.region(), new Command.Fill(place.region().slot(place.key()), value))));
+            }
+        });
+        return written;
+    }
+
+    void clear() {
+        fills.clear();
+        refreshed.clear();
+        withoutFills.clear();
+        discarded = 0;
+    }
+}
