@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param namespace separates application versions that run side by side: values from another namespace are misses, but
  *     its writes still invalidate. Empty by default
  * @param database names the database in place of the identity that it reports; values from another database are misses. Empty by default
+ * @param visibility the handling of isolation levels, read replicas and row-level security
  * @param queryExcludedTables the normalized names of tables whose queries are never served from the cache, and whose changes therefore lock no query space
  * @param invalidateOnly true to invalidate on writes, but neither read nor store values. For the first phase of a
  *     rolling upgrade that enables caching for existing entities
@@ -67,6 +68,7 @@ public record RegionSettings(
         SqlChangeSettings sqlChanges,
         String namespace,
         String database,
+        DatabaseSettings visibility,
         List<String> queryExcludedTables,
         boolean invalidateOnly,
         Transactional transactional,
@@ -115,6 +117,9 @@ public record RegionSettings(
     private static final String MAX_STALENESS = "max-staleness";
     private static final String NAMESPACE = "namespace";
     private static final String DATABASE = "database";
+    private static final String ISOLATION = "isolation";
+    private static final String REPLICA_LAG = "replica-lag";
+    private static final String ROW_LEVEL_SECURITY = "row-level-security";
     private static final String QUERY_EXCLUDED_TABLES = "query-excluded-tables";
     private static final String INVALIDATE_ONLY = "invalidate-only";
     private static final String TRANSACTIONAL = "transactional";
@@ -135,6 +140,9 @@ public record RegionSettings(
             MAX_STALENESS,
             NAMESPACE,
             DATABASE,
+            ISOLATION,
+            REPLICA_LAG,
+            ROW_LEVEL_SECURITY,
             QUERY_EXCLUDED_TABLES,
             INVALIDATE_ONLY,
             TRANSACTIONAL,
@@ -184,6 +192,15 @@ public record RegionSettings(
                 parseSqlChanges(ours),
                 parse(ours, NAMESPACE, "", Function.identity(), "a word"),
                 parse(ours, DATABASE, "", String::strip, "a name"),
+                new DatabaseSettings(
+                        parseEnum(ours, ISOLATION, DatabaseSettings.Handling.RESPECT),
+                        parse(
+                                ours,
+                                REPLICA_LAG,
+                                Duration.ofMinutes(1),
+                                between(Duration.ZERO, Duration.ofDays(1)),
+                                "0s to 1d"),
+                        parseEnum(ours, ROW_LEVEL_SECURITY, DatabaseSettings.Handling.RESPECT)),
                 parse(
                         ours,
                         QUERY_EXCLUDED_TABLES,

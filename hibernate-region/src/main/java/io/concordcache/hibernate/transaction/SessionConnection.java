@@ -11,6 +11,7 @@ public final class SessionConnection {
     private final SharedSessionContractImplementor session;
     private final Runnable onExposure;
     private boolean isExposed;
+    private long exposures;
 
     /** @param onExposure runs each time that the application takes the connection */
     SessionConnection(SharedSessionContractImplementor session, Runnable onExposure) {
@@ -26,12 +27,18 @@ public final class SessionConnection {
 
     private void expose() {
         isExposed = true;
+        exposures++;
         onExposure.run();
     }
 
     /** Returns whether the application has the connection. It may then change rows, or roll a flush back, without Hibernate's knowledge. */
     public boolean isExposed() {
         return isExposed || ConnectionObserver.isProvided(session);
+    }
+
+    /** Returns how often the application has taken the connection since the session was opened. */
+    public long exposures() {
+        return exposures;
     }
 
     /** Returns false if the database will answer the commit with a rollback, or if that cannot be told. */
