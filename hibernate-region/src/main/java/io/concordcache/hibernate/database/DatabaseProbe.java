@@ -45,6 +45,7 @@ public final class DatabaseProbe {
     private volatile long nextAttemptNanos = System.nanoTime();
     private volatile boolean hasWarned;
     private volatile @Nullable String identity;
+    private volatile @Nullable Integer isolation;
     private volatile @Nullable DatabaseSchema schema;
 
     /** @param configuredName the value of the setting {@code database}; empty if it is not set */
@@ -83,6 +84,15 @@ public final class DatabaseProbe {
     public @Nullable String identity() {
         probeInBackground();
         return identity;
+    }
+
+    /**
+     * Returns the JDBC isolation level of a connection from the pool, or null while it is unknown. It is known no later than an identity that comes from the
+     * database. Does not block.
+     */
+    public @Nullable Integer isolation() {
+        probeInBackground();
+        return isolation;
     }
 
     /** Returns the schema, or null while it is unknown. Does not block. */
@@ -172,6 +182,7 @@ public final class DatabaseProbe {
     private void probe() {
         try {
             schema = Connections.run(factory, connection -> {
+                isolation = connection.getTransactionIsolation();
                 if (identity == null && !isAmbiguous) {
                     identity = DatabaseIdentity.of(connection);
                 }
