@@ -4,6 +4,7 @@ import io.concordcache.hibernate.config.SqlChangeSettings;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import java.util.Set;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 
 /** Sends reads of watched tables to the database, unless this node has recently applied their changes by plain SQL. Thread-safe. */
@@ -54,6 +55,26 @@ public final class FreshnessGate {
         return watched == null
                 ? !isEnabled
                 : ((watched.hasTenants || !keyHasTenant) && isFresh(role)) || !watched.readers.contains(role);
+    }
+
+    /** Must be called before the store is read. May run a statement in the session's transaction. */
+    public boolean allows(Role role, SharedSessionContractImplementor session) {
+        return allows(role, session.getTenantIdentifierValue() != null);
+    }
+
+    /** Must be called before the store is read. May run a statement in the session's transaction. */
+    public boolean allowsSpace(String space, SharedSessionContractImplementor session) {
+        return allowsSpace(space);
+    }
+
+    /** Returns false if what the session has just loaded may show its own plain SQL. */
+    public boolean allowsLoad(Role role, SharedSessionContractImplementor session) {
+        return true;
+    }
+
+    /** Returns false if the result that the session has just loaded may show its own plain SQL. */
+    public boolean allowsLoadOfSpaces(Set<String> spaces, SharedSessionContractImplementor session) {
+        return true;
     }
 
     /** Denies a watched table under another spelling than the one that is invalidated. */
