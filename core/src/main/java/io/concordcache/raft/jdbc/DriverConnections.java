@@ -1,0 +1,73 @@
+package io.concordcache.raft.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the driver's connection behind pools and proxies. */
+public final class DriverConnections {
+    private static final int MAX_WRAPPERS = 8;
+
+    /** For pools that unwrap only to a type that their own connections lack. */
+    private static final ClassValue<List<Class<?>>> DRIVER_TYPES = new ClassValue<>() {
+        @Override
+        protected List<Class<?>> computeValue(Class<?> wrapper) {
+            List<Class<?>> types = new ArrayList<>();
+            for (String name : List.of(
+                    "org.postgresql.PGConnection", "com.mysql.cj.jdbc.JdbcConnection", "org.mariadb.jdbc.Connection")) {
+                try {
+                    types.add(Class.forName(name, false, wrapper.getClassLoader()));
+                } catch (ClassNotFoundException | LinkageError ignored) {
+                    // The application does not have this driver.
+                }
+            }
+            return types;
+        }
+    };
+
+    private DriverConnections() {}
+
+    /** Returns the innermost connection that can be reached. Makes a lazy proxy fetch its target. Sends nothing, and never throws. */
+    @SuppressWarnings("ReferenceEquality") // a proxy may equal its target
+    public static Connection of(Connection connection) {
+        Connection current = connection;
+        for (int i = 0; i < MAX_WRAPPERS; i++) {
+            Connection outer = current;
+            current = orElse(outer, () -> outer.unwrap(Connection.class));
+            if (current == outer) {
+                current = orElse(outer, () -> unwrapToDriverType(outer));
+            }
+            if (current == outer) {
+                current = orElse(outer, () -> outer.getMetaData().getConnection());
+            }
+            if (current == outer) {
+                break;
+            }
+        }
+        return current;
+    }
+
+    private static @Nullable Object unwrapToDriverType(Connection connection) throws SQLException {
+        for (Class<?> type : DRIVER_TYPES.get(connection.getClass())) {
+            if (connection.isWrapperFor(type)) {
+                return connection.unwrap(type);
+            }
+        }
+        return null;
+    }
+
+    private static Connection orElse(Connection outer, Unwrapping unwrapping) {
+        try {
+            return unwrapping.get() instanceof Connection inner ? inner : outer;
+        } catch (SQLException | RuntimeException | AbstractMethodError e) {
+            return outer;
+        }
+    }
+
+    private interface Unwrapping {
+        @Nullable
+        Object get() throws SQLException;
+    }
+}
