@@ -413,8 +413,11 @@ final class CacheData {
         remove(key, stamp, changes);
     }
 
-    /** Removes the entries that a prefix lock selects, in key order. */
+    /** Removes the entries that a prefix lock selects, in key order, and the version floors if it selects all. */
     void removeSelected(PrefixLock lock, long stamp, List<Change> changes) {
+        if (lock.since() == 0) {
+            validator().versionFloors().dropPrefix(lock.prefix());
+        }
         if (!lock.mayRemove(newestVersion)) {
             return;
         }
@@ -437,9 +440,14 @@ final class CacheData {
         return check.isPrefix() ? guard.acceptsAll(key, check.since()) : guard.accepts(key, check.since());
     }
 
+    /** Returns whether only the key's one lock holder can have changed it. */
+    boolean hasSoleWriter(Bytes key, long stamp) {
+        return validator().isHeldAlone(key) && validator().isNewer(key, stamp);
+    }
+
     /** Releases one soft lock on the key; {@code value} is null if the holder has no value or does not know it. */
     void softUnlock(Bytes key, @Nullable Bytes value, long stamp, List<Change> changes) {
-        boolean sure = validator().isHeldAlone(key) && validator().isNewer(key, stamp);
+        boolean sure = hasSoleWriter(key, stamp);
         validator().release(key, stamp);
         if (sure && value != null) {
             fill(key, value, stamp, changes);
@@ -453,14 +461,19 @@ final class CacheData {
         }
     }
 
-    Outcome putFromLoad(Bytes key, long began, Bytes value, long stamp, List<Change> changes) {
+    Outcome putFromLoad(Command.PutFromLoad load, long stamp, List<Change> changes) {
+        Bytes key = load.slot().key();
+        Bytes value = load.value();
         if (validator().isHeld(key)) {
             return new Outcome(Outcome.Status.LOCKED, 0, null, stamp);
         }
-        if (!validator().isNewer(key, began)) {
+        if (!validator().isNewer(key, load.began())) {
             return new Outcome(Outcome.Status.FAILED, 0, null, stamp);
         }
         Entry before = unexpiredEntry(key, stamp, changes);
+        if (!validator().versionFloors().admit(load, before, Stamp.millis(stamp))) {
+            return new Outcome(Outcome.Status.FAILED, 0, null, stamp);
+        }
         ExpiryRule rule = owner.expiryRule();
         boolean hasNewTtl = !rule.equals(ExpiryRule.ETERNAL)
                 && !rule.equals(info.definition().expiry());
@@ -476,6 +489,7 @@ final class CacheData {
     Outcome invalidate(Bytes key, long stamp, List<Change> changes) {
         validator().contend(key);
         validator().write(key, stamp);
+        validator().versionFloors().drop(key);
         remove(key, stamp, changes);
         return new Outcome(Outcome.Status.HELD, 0, null, stamp);
     }

@@ -240,6 +240,11 @@ public final class CacheMachine {
         }
 
         @Override
+        public void versionFloor(long cacheId, Bytes key, long rowVersion, long deadlineMillis) {
+            existing(cacheId).validator().versionFloors().set(key, new VersionFloors.Floor(rowVersion, deadlineMillis));
+        }
+
+        @Override
         public void entry(long cacheId, Bytes key, Entry entry) {
             existing(cacheId).restore(key, entry);
         }

@@ -448,6 +448,7 @@ public final class CacheState {
             return Outcome.NO_CACHE;
         }
         data.validator().clear(stamp);
+        data.validator().versionFloors().dropPrefix(Bytes.EMPTY);
         CacheData empty = empty(data.info(), cache.revisions()).withValidator(data.validator());
         if (level >= FeatureLevel.GUARDED_LOADS) {
             empty.locks().putAll(data.locks()); // their holders may be writing to a database

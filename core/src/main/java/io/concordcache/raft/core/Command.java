@@ -504,9 +504,12 @@ public sealed interface Command {
      * @param marks slots that, unless still locked by others, get an empty value whose version is this command's
      *     timestamp: the last update of a query space. Like the fills, they must be locked. All slots must be distinct,
      *     or two values would have the same version
+     * @param floors each replaces its key's floor if a fill would be stored, and otherwise can only raise it. Other keys
+     *     keep theirs
      */
-    record SoftUnlock(LockId id, List<Fill> fills, List<Slot> marks) implements Command {
+    record SoftUnlock(LockId id, List<Fill> fills, List<Slot> marks, List<VersionFloor> floors) implements Command {
         public SoftUnlock {
+            floors = List.copyOf(floors);
             fills = List.copyOf(fills);
             marks = List.copyOf(marks);
             Set<Slot> slots = new HashSet<>(marks);
@@ -516,11 +519,22 @@ public sealed interface Command {
             }
         }
 
+        /** Creates an unlock without version floors. */
+        public SoftUnlock(LockId id, List<Fill> fills, List<Slot> marks) {
+            this(id, fills, marks, List.of());
+        }
+
+        @Override
+        public int level() {
+            return floors.isEmpty() ? FeatureLevel.INITIAL : FeatureLevel.VERSION_FLOORS;
+        }
+
         @Override
         public void needs(Needs needs) {
             needs.anyRole(); // otherwise the lock id, which only its owner knows, is sufficient
             fills.forEach(fill -> needs.role(Role.WRITE, fill.slot().cacheId()));
             marks.forEach(mark -> needs.role(Role.WRITE, mark.cacheId()));
+            floors.forEach(floor -> needs.role(Role.WRITE, floor.slot().cacheId()));
         }
 
         @Override
@@ -656,13 +670,47 @@ public sealed interface Command {
     record Fill(Slot slot, Bytes value) {}
 
     /**
+     * The lowest row version that a {@link PutFromLoad} may store in a slot. It is dropped by {@link Invalidate},
+     * {@link Clear}, and a {@link SoftLock} that removes all entries of the cache or of a prefix.
+     *
+     * @param ttlMillis after this time on the replicated clock, it applies only while the key has an entry
+     */
+    record VersionFloor(Slot slot, long rowVersion, long ttlMillis) {
+        public VersionFloor {
+            if (ttlMillis < 0) {
+                throw new IllegalArgumentException("version floor TTL must not be negative: " + ttlMillis + " ms");
+            }
+        }
+    }
+
+    /**
      * Stores a value that a transaction has read from a database, unless it may be stale. The status is locked if the
      * key is soft-locked, and failed if the key was written, invalidated or cleared after the transaction started. The
      * {@code afterVersion} is this command's timestamp in these cases too.
      *
      * @param began one more than a timestamp that was applied before the transaction started reading
+     * @param rowVersion the load fails if this is below the key's {@link VersionFloor}. It becomes the floor if the key has
+     *     one, or has a different value
      */
-    record PutFromLoad(Slot slot, long began, Bytes value) implements Command {
+    record PutFromLoad(Slot slot, long began, Bytes value, long rowVersion) implements Command {
+        /** The row version of a load that no floor refuses. */
+        public static final long NO_VERSION = Long.MIN_VALUE;
+
+        /** Creates a load without a row version. */
+        public PutFromLoad(Slot slot, long began, Bytes value) {
+            this(slot, began, value, NO_VERSION);
+        }
+
+        /** Returns whether it has a row version. */
+        public boolean isVersioned() {
+            return rowVersion != NO_VERSION;
+        }
+
+        @Override
+        public int level() {
+            return isVersioned() ? FeatureLevel.VERSION_FLOORS : FeatureLevel.INITIAL;
+        }
+
         @Override
         public void needs(Needs needs) {
             needs.role(Role.WRITE, slot.cacheId());
@@ -672,7 +720,7 @@ public sealed interface Command {
         public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
             CacheData cache = state.data(slot.cacheId());
             return List.of(
-                    cache == null ? Outcome.NO_CACHE : cache.putFromLoad(slot.key(), began, value, stamp, changes));
+                    cache == null ? Outcome.NO_CACHE : cache.putFromLoad(this, stamp, changes));
         }
 
         @Override

@@ -34,6 +34,9 @@ public final class FeatureLevel {
     /** Adds {@link PrefixLock}s with their snapshot records, and {@link WriteCheck}s. */
     public static final int PREFIX_LOCKS = 4;
 
+    /** Adds {@link Command.VersionFloor}s with their snapshot records, and the row version of a {@link Command.PutFromLoad}. */
+    public static final int VERSION_FLOORS = 4;
+
     /** The highest level that this release supports. */
     public static final int LATEST = PREFIX_LOCKS;
 

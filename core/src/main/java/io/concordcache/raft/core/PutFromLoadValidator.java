@@ -33,6 +33,7 @@ final class PutFromLoadValidator {
     private final Map<Bytes, Long> lastWrites;
     private final NavigableMap<Bytes, Integer> prefixHolders = new TreeMap<>();
     private final NavigableMap<Bytes, Long> prefixFloors = new TreeMap<>();
+    private final VersionFloors versionFloors = new VersionFloors((key, sign) -> count(key, 2 * Long.BYTES, sign));
     private int holdersOfAll;
     private long floor;
 
@@ -59,6 +60,7 @@ final class PutFromLoadValidator {
         newestWrite = from.newestWrite;
         prefixHolders.putAll(from.prefixHolders);
         prefixFloors.putAll(from.prefixFloors);
+        versionFloors.all().putAll(from.versionFloors.all());
         footprint = null;
     }
 
@@ -69,10 +71,14 @@ final class PutFromLoadValidator {
 
     /** Counts a key that is added to a map or removed from it, with the map's node and value. */
     private void count(Bytes key, int sign) {
+        count(key, Long.BYTES, sign);
+    }
+
+    private void count(Bytes key, int valueBytes, int sign) {
         if (footprint != null) {
             HeapLayout layout = footprint.layout();
             long delta = sign
-                    * (layout.bytes(key.length()) + layout.object(7, Integer.BYTES) + layout.object(0, Long.BYTES));
+                    * (layout.bytes(key.length()) + layout.object(7, Integer.BYTES) + layout.object(0, valueBytes));
             heapBytes += delta;
             footprint.add(Footprint.Counter.GUARDS, delta);
         }
@@ -95,6 +101,10 @@ final class PutFromLoadValidator {
     /** Returns the last writes of prefixes, by prefix. */
     SortedMap<Bytes, Long> prefixFloors() {
         return prefixFloors;
+    }
+
+    VersionFloors versionFloors() {
+        return versionFloors;
     }
 
     /** Returns the locked and contended keys, in order. */

@@ -264,6 +264,7 @@ final class SoftLocks {
             markEnded(unlock.id(), Stamp.millis(stamp));
             return new Outcome(Outcome.Status.FAILED, 0, null, stamp);
         }
+        unlock.floors().forEach(floor -> applyFloor(lock, floor, stamp));
         Map<Slot, Bytes> fills = new HashMap<>();
         unlock.fills().forEach(fill -> fills.put(fill.slot(), fill.value()));
         for (Slot slot : lock.slots()) {
@@ -281,6 +282,21 @@ final class SoftLocks {
             }
         }
         return new Outcome(Outcome.Status.HELD, 0, null, stamp);
+    }
+
+    private void applyFloor(Lock lock, Command.VersionFloor sent, long stamp) {
+        CacheData cache = state.data(sent.slot().cacheId());
+        if (cache == null) {
+            return;
+        }
+        Bytes key = sent.slot().key();
+        var floor = new VersionFloors.Floor(
+                sent.rowVersion(), Expiry.after(sent.ttlMillis()).deadline(Stamp.millis(stamp), Expiry.NEVER));
+        if (lock.slots.contains(sent.slot()) && cache.hasSoleWriter(key, stamp)) {
+            cache.validator().versionFloors().set(key, floor);
+        } else { // unlocks need not arrive in commit order
+            cache.validator().versionFloors().raise(key, floor);
+        }
     }
 
     /** Expires a soft lock. Its owner may still commit, so loads are refused for another TTL. */

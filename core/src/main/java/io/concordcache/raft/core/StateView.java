@@ -67,6 +67,9 @@ public final class StateView implements AutoCloseable {
 
         default void prefixFloor(long cacheId, Bytes prefix, long stamp) throws X {}
 
+        /** Called in eviction order. */
+        default void versionFloor(long cacheId, Bytes key, long rowVersion, long deadlineMillis) throws X {}
+
         void entry(long cacheId, Bytes key, Entry entry) throws X;
 
         /** Called after all caches. */
@@ -245,6 +248,10 @@ public final class StateView implements AutoCloseable {
                 }
                 for (Map.Entry<Bytes, Long> written : guard.prefixFloors().entrySet()) {
                     visitor.prefixFloor(info.id(), written.getKey(), written.getValue());
+                }
+                for (Map.Entry<Bytes, VersionFloors.Floor> of : guard.versionFloors().all().entrySet()) {
+                    VersionFloors.Floor floor = of.getValue();
+                    visitor.versionFloor(info.id(), of.getKey(), floor.rowVersion(), floor.deadlineMillis());
                 }
             }
             visitEntries(visitor, cache, isLast);

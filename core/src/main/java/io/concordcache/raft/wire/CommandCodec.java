@@ -47,6 +47,7 @@ public final class CommandCodec {
             CommandTag.WRITE,
             CommandTag.BATCH,
             CommandTag.PUT_FROM_LOAD,
+            CommandTag.VERSIONED_PUT_FROM_LOAD,
             CommandTag.FENCE_LOADS,
             CommandTag.BEGIN_UPDATE,
             CommandTag.END_UPDATE);
@@ -109,6 +110,9 @@ public final class CommandCodec {
             }
             for (Slot mark : unlock.marks()) {
                 size += (long) OVERHEAD + mark.key().length();
+            }
+            for (Command.VersionFloor floor : unlock.floors()) {
+                size += (long) OVERHEAD + floor.slot().key().length();
             }
             return size;
         }
@@ -228,7 +232,8 @@ public final class CommandCodec {
         try {
             CommandTag tag = EnumCodec.read(in, CommandTag.values(), "command");
             if (tag != CommandTag.WRITE && tag != CommandTag.BATCH) {
-                return new Head(1, tag == CommandTag.PUT_FROM_LOAD ? readSlot(in) : null);
+                boolean isLoad = tag == CommandTag.PUT_FROM_LOAD || tag == CommandTag.VERSIONED_PUT_FROM_LOAD;
+                return new Head(1, isLoad ? readSlot(in) : null);
             }
             long cacheId = in.readLong();
             long writes = tag == CommandTag.BATCH ? in.readVarLong() : 1;
@@ -278,7 +283,9 @@ public final class CommandCodec {
         SHARDING,
         BEGIN_UPDATE,
         END_UPDATE,
-        EXTENDED_SOFT_LOCK
+        EXTENDED_SOFT_LOCK,
+        VERSIONED_SOFT_UNLOCK,
+        VERSIONED_PUT_FROM_LOAD
     }
 
     private enum ConditionTag {
@@ -347,19 +354,9 @@ public final class CommandCodec {
         } else if (command instanceof Command.SoftLock lock) {
             writeSoftLock(out, lock);
         } else if (command instanceof Command.SoftUnlock unlock) {
-            EnumCodec.write(out, CommandTag.SOFT_UNLOCK);
-            writeLockId(out, unlock.id());
-            out.writeVarLong(unlock.fills().size());
-            unlock.fills().forEach(fill -> {
-                writeSlot(out, fill.slot());
-                out.writeBytes(fill.value());
-            });
-            writeSlots(out, unlock.marks());
+            writeSoftUnlock(out, unlock);
         } else if (command instanceof Command.PutFromLoad put) {
-            EnumCodec.write(out, CommandTag.PUT_FROM_LOAD);
-            writeSlot(out, put.slot());
-            out.writeLong(put.began());
-            out.writeBytes(put.value());
+            writeLoad(out, put);
         } else if (command instanceof Command.Invalidate invalidate) {
             EnumCodec.write(out, CommandTag.INVALIDATE);
             writeSlot(out, invalidate.slot());
@@ -416,6 +413,8 @@ public final class CommandCodec {
             case EXTENDED_SOFT_LOCK -> readExtendedSoftLock(in);
             case SOFT_UNLOCK -> new Command.SoftUnlock(readLockId(in), readFills(in), readSlots(in));
             case PUT_FROM_LOAD -> new Command.PutFromLoad(readSlot(in), in.readLong(), in.readBytes());
+            case VERSIONED_SOFT_UNLOCK -> readVersionedSoftUnlock(in);
+            case VERSIONED_PUT_FROM_LOAD -> readVersionedLoad(in);
             case SET_LEVEL -> new Command.SetLevel(in.readByte());
             case FENCE_LOADS -> new Command.FenceLoads(in.readLong(), FieldCodec.readList(in, ByteReader::readBytes));
             case SHARDING -> new Command.Sharding(ShardCodec.readStep(in));
@@ -481,6 +480,58 @@ public final class CommandCodec {
 
     private static WriteCheck readCheck(ByteReader in) {
         return new WriteCheck(readSlot(in), in.readByte() != 0, in.readLong());
+    }
+
+    private static void writeSoftUnlock(ByteWriter out, Command.SoftUnlock unlock) {
+        boolean isVersioned = !unlock.floors().isEmpty();
+        EnumCodec.write(out, isVersioned ? CommandTag.VERSIONED_SOFT_UNLOCK : CommandTag.SOFT_UNLOCK);
+        writeLockId(out, unlock.id());
+        out.writeVarLong(unlock.fills().size());
+        unlock.fills().forEach(fill -> {
+            writeSlot(out, fill.slot());
+            out.writeBytes(fill.value());
+        });
+        writeSlots(out, unlock.marks());
+        if (isVersioned) {
+            FieldCodec.writeList(out, unlock.floors(), CommandCodec::writeFloor);
+        }
+    }
+
+    private static Command.SoftUnlock readVersionedSoftUnlock(ByteReader in) {
+        Command.SoftUnlock unlock = new Command.SoftUnlock(
+                readLockId(in), readFills(in), readSlots(in), FieldCodec.readList(in, CommandCodec::readFloor));
+        if (unlock.floors().isEmpty()) { // its tag would pass the level check and stop older members
+            throw new CorruptDataException("a versioned soft unlock needs a version floor");
+        }
+        return unlock;
+    }
+
+    private static void writeFloor(ByteWriter out, Command.VersionFloor floor) {
+        writeSlot(out, floor.slot());
+        out.writeLong(floor.rowVersion());
+        out.writeVarLong(floor.ttlMillis());
+    }
+
+    private static Command.VersionFloor readFloor(ByteReader in) {
+        return new Command.VersionFloor(readSlot(in), in.readLong(), in.readVarLong());
+    }
+
+    private static void writeLoad(ByteWriter out, Command.PutFromLoad put) {
+        EnumCodec.write(out, put.isVersioned() ? CommandTag.VERSIONED_PUT_FROM_LOAD : CommandTag.PUT_FROM_LOAD);
+        writeSlot(out, put.slot());
+        out.writeLong(put.began());
+        out.writeBytes(put.value());
+        if (put.isVersioned()) {
+            out.writeLong(put.rowVersion());
+        }
+    }
+
+    private static Command.PutFromLoad readVersionedLoad(ByteReader in) {
+        Command.PutFromLoad put = new Command.PutFromLoad(readSlot(in), in.readLong(), in.readBytes(), in.readLong());
+        if (!put.isVersioned()) { // its tag would pass the level check and stop older members
+            throw new CorruptDataException("a versioned load needs a row version");
+        }
+        return put;
     }
 
     private static List<Command.Fill> readFills(ByteReader in) {

@@ -73,7 +73,8 @@ public final class SnapshotCodec {
         SHARD_RECOVERY,
         WRITE_TIMES,
         PREFIX_FLOOR,
-        LOCKED_PREFIXES
+        LOCKED_PREFIXES,
+        VERSION_FLOOR
     }
 
     private SnapshotCodec() {}
@@ -470,6 +471,18 @@ public final class SnapshotCodec {
         }
 
         @Override
+        public void versionFloor(long cacheId, Bytes key, long rowVersion, long deadlineMillis) throws IOException {
+            if (version >= FeatureLevel.VERSION_FLOORS) {
+                begin(Tag.VERSION_FLOOR);
+                content.writeLong(cacheId);
+                content.writeBytes(key);
+                content.writeLong(rowVersion);
+                content.writeVarLong(deadlineMillis);
+                flush();
+            }
+        }
+
+        @Override
         public void softLock(LockId id, long deadlineMillis, long ttlMillis, List<Slot> slots, List<Long> caches)
                 throws IOException {
             begin(Tag.SOFT_LOCK);
@@ -597,6 +610,8 @@ public final class SnapshotCodec {
                 case PREFIX_FLOOR -> into.prefixFloor(record.readLong(), record.readBytes(), record.readLong());
                 case LOCKED_PREFIXES ->
                     into.lockedPrefixes(CommandCodec.readLockId(record), CommandCodec.readSlots(record));
+                case VERSION_FLOOR ->
+                    into.versionFloor(record.readLong(), record.readBytes(), record.readLong(), record.readVarLong());
                 case END -> {
                     record.expectEnd();
                     return false;

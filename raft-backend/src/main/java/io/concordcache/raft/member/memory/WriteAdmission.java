@@ -125,7 +125,7 @@ public final class WriteAdmission implements LogWriter.Admission {
     private static LogEntry withoutFills(LogEntry entry) {
         List<Command> commands = entry.commands().stream()
                 .map(command -> command instanceof Command.SoftUnlock unlock
-                        ? new Command.SoftUnlock(unlock.id(), List.of(), unlock.marks())
+                        ? new Command.SoftUnlock(unlock.id(), List.of(), unlock.marks(), unlock.floors())
                         : command)
                 .toList();
         return new LogEntry(entry.leaderMillis(), entry.client(), entry.sequence(), entry.acknowledged(), commands);
