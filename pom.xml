@@ -252,6 +252,7 @@
     <jackson3.version>3.1.8</jackson3.version>
     <jakartaee.version>10.0.0</jakartaee.version>
     <jakarta-cdi.version>4.1.0</jakarta-cdi.version>
+    <hikaricp.version>7.0.2</hikaricp.version>
     <jboss-logging.version>3.6.3.Final</jboss-logging.version>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <jakarta-xml-bind.version>4.0.5</jakarta-xml-bind.version>
@@ -265,10 +266,12 @@
     <log4j.version>2.25.1</log4j.version>
     <logback.version>1.5.18</logback.version>
     <lz4.version>1.14.0</lz4.version>
+    <mariadb.version>3.5.11</mariadb.version>
     <micrometer.version>1.17.2</micrometer.version>
     <microprofile-config.version>3.1</microprofile-config.version>
     <microprofile-health.version>4.0.1</microprofile-health.version>
     <jakarta-transaction.version>2.0.1</jakarta-transaction.version>
+    <mysql.version>26.10.0</mysql.version>
     <narayana.version>7.3.3.Final</narayana.version>
     <nullaway.version>0.14.3</nullaway.version>
     <openfeature.version>1.22.0</openfeature.version>
@@ -502,6 +505,28 @@
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${postgresql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mariadb.jdbc</groupId>
+        <artifactId>mariadb-java-client</artifactId>
+        <version>${mariadb.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.mysql</groupId>
+        <artifactId>mysql-connector-j</artifactId>
+        <version>${mysql.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>javax.cache</groupId>

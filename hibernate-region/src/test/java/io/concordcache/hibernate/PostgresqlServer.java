@@ -1,52 +1,57 @@
 package io.concordcache.hibernate;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import io.concordcache.hibernate.stress.Database;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
-import java.time.Duration;
 
-/** A temporary PostgreSQL server on a loopback address of this JVM's own. */
-public final class PostgresqlServer implements AutoCloseable {
-    private static final long PID = ProcessHandle.current().pid();
-    public static final String ADDRESS = "127.54." + PID / 250 % 250 + "." + (1 + PID % 250);
-    private static final String ADMIN_URL = Database.POSTGRESQL.url(ADDRESS);
-
-    private final Process process;
+/** A PostgreSQL server, which can have one replica and one PgBouncer at a time. */
+public final class PostgresqlServer implements DatabaseServer {
+    private final String address = ServerProcess.newAddress();
+    private final Database database;
+    private final Path directory;
+    private final ServerProcess process;
     private int databases;
 
+    /** Starts the operating system's version. */
     public PostgresqlServer(Path directory) throws IOException {
-        process = new ProcessBuilder(Database.POSTGRESQL.command(ADDRESS, directory))
-                .redirectError(directory.resolve("server.log").toFile())
-                .start();
-        await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> execute(ADMIN_URL, "select 1"));
+        this(Database.POSTGRESQL, directory);
+    }
+
+    public PostgresqlServer(Database database, Path directory) throws IOException {
+        this.database = database;
+        this.directory = directory;
+        process = new ServerProcess(database.command(address, directory), directory, database.url(address));
+        execute(database.url(address), "create user " + USER);
     }
 
     public static void execute(String url, String sql) {
-        try (Connection connection = DriverManager.getConnection(url);
-                Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
-        }
+        DatabaseServer.execute(url, sql);
     }
 
-    /** Returns the URL of a new, empty database. */
+    public String address() {
+        return address;
+    }
+
+    @Override
     public String createDatabase() {
         String name = "db" + databases++;
-        execute(ADMIN_URL, "create database " + name);
-        return ADMIN_URL.replace("/postgres?", "/" + name + "?");
+        execute(database.url(address), "create database " + name + " owner " + USER);
+        return database.url(address, name, USER);
+    }
+
+    /** Starts a replica, which the caller closes before this server. */
+    public PostgresqlReplica startReplica() throws IOException {
+        return new PostgresqlReplica(database, address, Files.createTempDirectory(directory, "replica"));
+    }
+
+    /** Starts a PgBouncer, which the caller closes before this server. */
+    public PgBouncer startPgBouncer() throws IOException {
+        return new PgBouncer(database, address, Files.createTempDirectory(directory, "pgbouncer"));
     }
 
     @Override
     public void close() throws IOException {
-        process.getOutputStream().close();
-        assertThat(process.onExit()).succeedsWithin(Duration.ofMinutes(1));
+        process.close();
     }
 }

@@ -57,7 +57,7 @@ abstract class ChangeFixture {
 
     @BeforeEach
     void createDatabase() {
-        url = server.createDatabase();
+        url = server.adminUrl(server.createDatabase());
         store = closeLater(Stores.local(System::currentTimeMillis));
     }
 

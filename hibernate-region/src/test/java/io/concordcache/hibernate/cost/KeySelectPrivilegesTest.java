@@ -33,7 +33,7 @@ class KeySelectPrivilegesTest {
     @Tag("one-version")
     void onPostgresql(@TempDir Path directory) throws IOException {
         try (PostgresqlServer server = new PostgresqlServer(directory)) {
-            updateWithEachPrivilege(server.createDatabase(), url -> url + "&options=-c%20role=clerk");
+            updateWithEachPrivilege(server.adminUrl(server.createDatabase()), url -> url + "&options=-c%20role=clerk");
         }
     }
 

@@ -1,7 +1,6 @@
 package io.concordcache.hibernate.differential;
 
 import static io.concordcache.hibernate.Databases.selects;
-import static io.concordcache.hibernate.PostgresqlServer.ADDRESS;
 import static io.concordcache.hibernate.PostgresqlServer.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -70,12 +69,12 @@ class PostgresqlDifferentialTest extends DifferentialContract {
                 SessionFactory first = open(store, url);
                 SessionFactory other = open(store, createDatabase())) {
             execute(
-                    url,
+                    server.adminUrl(url),
                     "create user reader; grant select on Forum to reader; insert into Forum (id, amount) values (1, 1)");
             assertThat(find(first)).isNotNull();
             assertThat(find(other)).isNull();
             try (SessionFactory sameDatabase =
-                    open(store, url.replace(ADDRESS, ADDRESS + ":5432").replace("user=stress", "user=reader"))) {
+                    open(store, url.replace(server.address(), server.address() + ":5432").replace("user=app", "user=reader"))) {
                 assertThat(selects(
                                 sameDatabase,
                                 () -> assertThat(find(sameDatabase)).isNotNull()))

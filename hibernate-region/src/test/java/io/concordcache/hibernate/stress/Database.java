@@ -1,85 +1,159 @@
 package io.concordcache.hibernate.stress;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The database server that all applications use. It exits when its standard input closes. */
+/** The commands that start database servers. Each prints the line "up", and exits when its standard input closes. */
 public enum Database {
-    H2 {
-        @Override
-        boolean isInstalled() {
-            return true;
-        }
+    H2,
+    POSTGRESQL,
+    NEWEST_POSTGRESQL,
+    MARIADB,
+    MYSQL;
 
-        @Override
-        public List<String> command(String address, Path directory) {
-            return StressCluster.java(List.of(), "h2", "9092");
-        }
+    /** The superuser. */
+    public static final String ADMIN = "stress";
 
-        @Override
-        public String url(String address) {
-            return "jdbc:h2:tcp://" + address + ":9092/mem:stress;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=5000";
-        }
-    },
+    public static final int REPLICA_PORT = 5433;
 
-    POSTGRESQL {
-        private static final String PARENT = "/usr/lib/postgresql";
+    /** Filled by {@code tests/install-databases}. */
+    private static final Path INSTALLED =
+            Path.of(System.getenv().getOrDefault("CONCORD_TEST_DATABASES", "/opt/concord-test-databases"));
 
-        @Override
-        boolean isInstalled() {
-            return Files.isDirectory(Path.of(PARENT));
-        }
+    private static final String INIT_POSTGRESQL = """
+            $programs/initdb -D data -U stress -A trust --no-sync >&2
+            echo 'host all,replication all 10.77.0.0/24 trust' >>data/pg_hba.conf
+            """;
 
-        /**
-         * Runs as another user, because PostgreSQL refuses to run as root. An input line names a signal that stops the
-         * server, which then starts again.
-         */
-        @Override
-        public List<String> command(String address, Path directory) {
-            try (Stream<Path> versions = Files.list(Path.of(PARENT))) {
-                String programs =
-                        versions.sorted().toList().get(0).resolve("bin").toString();
-                Files.setOwner(
-                        directory,
-                        directory
-                                .getFileSystem()
-                                .getUserPrincipalLookupService()
-                                .lookupPrincipalByName("postgres"));
-                return List.of(
-                        "runuser", "-u", "postgres", "--", "sh", "-c", """
-                        set -e
-                        cd $1
-                        $0/initdb -D data -U stress -A trust >initdb.log
-                        echo 'host all all 10.77.0.0/24 trust' >>data/pg_hba.conf
-                        trap 'kill -s INT $!; wait' EXIT
-                        while :; do
-                            $0/postgres -D data -c listen_addresses=$2 -c unix_socket_directories= -c fsync=off \\
-                                -c lock_timeout=5s -c deadlock_timeout=200ms -c client_connection_check_interval=1s &
-                            echo up
-                            read -r signal || break
-                            kill -s $signal $!
-                            wait
-                        done
-                        """, programs, directory.toString(), address);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+    private static final String COPY_POSTGRESQL = """
+            $programs/pg_basebackup -D data -h $address -U stress --write-recovery-conf --checkpoint=fast --no-sync
+            """;
+
+    /** An input line names a signal that stops the server, which then starts again. */
+    private static final String RUN_POSTGRESQL = """
+            trap 'kill -s INT $!; wait' EXIT
+            while :; do
+                $programs/postgres -D data -h $address -p $port -c unix_socket_directories= -c fsync=off \\
+                    -c lock_timeout=5s -c deadlock_timeout=200ms -c client_connection_check_interval=1s \\
+                    -c wal_keep_size=1GB -c hot_standby_feedback=on &
+                echo up
+                read -r signal || break
+                kill -s $signal $!
+                wait
+            done
+            """;
+
+    /** The character set is that of Debian's configuration, which only the package with the system service contains. */
+    private static final String INIT_MARIADB = """
+            options="--no-defaults --datadir=$PWD/data --innodb-log-file-size=16M --innodb-flush-method=nosync
+                --debug-no-sync --character-set-server=utf8mb4 --innodb-use-native-aio=0"
+            mariadb-install-db $options --skip-test-db --skip-name-resolve >&2
+            server="$programs/mariadbd $options"
+            """;
+
+    private static final String INIT_MYSQL = """
+            server="$programs/mysqld --no-defaults --datadir=$PWD/data --innodb-flush-method=nosync --innodb-doublewrite=off
+                --innodb-redo-log-capacity=32M --innodb-use-native-aio=0 --loose-mysqlx=off --skip-log-bin"
+            $server --initialize-insecure >&2
+            """;
+
+    private static final String RUN_MYSQL = """
+            cat >init.sql <<SQL
+            create database stress;
+            create user stress;
+            grant all on *.* to stress with grant option;
+            SQL
+            trap 'kill -s KILL $!; wait' EXIT
+            $server --bind-address=$address --port=$port --socket=socket --skip-name-resolve --init-file=$PWD/init.sql \\
+                --tmpdir=$PWD --innodb-flush-log-at-trx-commit=0 --innodb-lock-wait-timeout=5 >&2 &
+            echo up
+            read -r line
+            """;
+
+    public boolean isInstalled() {
+        return switch (this) {
+            case H2 -> true;
+            case POSTGRESQL, NEWEST_POSTGRESQL -> Files.exists(programs().resolve("initdb"));
+            case MARIADB -> Files.exists(programs().resolve("mariadbd"));
+            case MYSQL -> Files.exists(programs().resolve("mysqld"));
+        };
+    }
+
+    public boolean isMysqlFamily() {
+        return this == MARIADB || this == MYSQL;
+    }
+
+    private Path programs() {
+        return switch (this) {
+            case H2 -> throw new IllegalStateException("H2 is on the class path");
+            case POSTGRESQL -> {
+                File parent = new File("/usr/lib/postgresql");
+                yield Stream.ofNullable(parent.listFiles())
+                        .flatMap(Stream::of)
+                        .sorted()
+                        .findFirst()
+                        .orElse(parent)
+                        .toPath()
+                        .resolve("bin");
             }
+            case NEWEST_POSTGRESQL -> INSTALLED.resolve("postgresql/bin");
+            case MARIADB -> Path.of("/usr/sbin");
+            case MYSQL -> INSTALLED.resolve("mysql/bin");
+        };
+    }
+
+    public List<String> command(String address, Path directory) {
+        return switch (this) {
+            case H2 -> StressCluster.java(List.of(), "h2", "9092");
+            case POSTGRESQL, NEWEST_POSTGRESQL -> script(INIT_POSTGRESQL + RUN_POSTGRESQL, address, 5432, directory);
+            case MARIADB -> script(INIT_MARIADB + RUN_MYSQL, address, 3306, directory);
+            case MYSQL -> script(INIT_MYSQL + RUN_MYSQL, address, 3306, directory);
+        };
+    }
+
+    /** Returns the command for a streaming replica of the PostgreSQL server that runs at the address. */
+    public List<String> replicaCommand(String address, Path directory) {
+        return script(COPY_POSTGRESQL + RUN_POSTGRESQL, address, REPLICA_PORT, directory);
+    }
+
+    /**
+     * Returns the command that runs a script with the variables {@code programs}, {@code address} and {@code port}. The
+     * servers refuse to run as root, so the directory is given to another user.
+     */
+    public List<String> script(String script, String address, int port, Path directory) {
+        if (!isInstalled()) {
+            throw new IllegalStateException(this + " is not in " + programs() + "; run tests/prerequisites all");
         }
-
-        @Override
-        public String url(String address) {
-            return "jdbc:postgresql://" + address + "/postgres?user=stress";
+        try {
+            Files.setOwner(
+                    Files.createDirectories(directory),
+                    directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-    };
+        List<String> command = new ArrayList<>(List.of("runuser", "-u", "nobody", "--", "env", "--chdir=" + directory));
+        command.addAll(List.of("programs=" + programs(), "address=" + address, "port=" + port, "sh", "-ec", script));
+        return command;
+    }
 
-    abstract boolean isInstalled();
+    /** Returns the superuser's URL of a database that exists from the start. */
+    public String url(String address) {
+        return url(address, this == POSTGRESQL || this == NEWEST_POSTGRESQL ? "postgres" : "stress", ADMIN);
+    }
 
-    /** Returns the command that starts the server, whose first output line is "up". */
-    public abstract List<String> command(String address, Path directory);
-
-    public abstract String url(String address);
+    public String url(String address, String database, String user) {
+        String rest = "://" + address + "/" + database + "?user=" + user;
+        return switch (this) {
+            case H2 -> "jdbc:h2:tcp://" + address + ":9092/mem:" + database + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=5000";
+            case POSTGRESQL, NEWEST_POSTGRESQL -> "jdbc:postgresql" + rest;
+            case MARIADB -> "jdbc:mariadb" + rest;
+            case MYSQL -> "jdbc:mysql" + rest + "&sslMode=DISABLED";
+        };
+    }
 }
