@@ -104,6 +104,9 @@ class ArchitectureTest {
     static final ArchRule LOG_HAS_NO_DEPENDENCIES = uses("log");
 
     @ArchTest
+    static final ArchRule JDBC_HAS_NO_DEPENDENCIES = uses("jdbc");
+
+    @ArchTest
     static final ArchRule BYTES_HAS_NO_DEPENDENCIES = uses("bytes");
 
     @ArchTest

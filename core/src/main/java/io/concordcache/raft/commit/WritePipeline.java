@@ -35,7 +35,27 @@ public final class WritePipeline {
     }
 
     public CompletableFuture<List<Outcome>> submit(Command command) {
-        return observers.writing(() -> send(command));
+        return observers.writing(
+                () -> send(command instanceof Command.SoftUnlock unlock ? trimFloors(unlock) : command));
+    }
+
+    /**
+     * Keeps only as many version floors as fit into one log entry, if there are no fills. That is the last resort of a
+     * lock holder, and a full store may refuse a chunked command.
+     */
+    private Command.SoftUnlock trimFloors(Command.SoftUnlock unlock) {
+        if (!unlock.fills().isEmpty()) {
+            return unlock;
+        }
+        List<Command.VersionFloor> floors = unlock.floors();
+        long excess = CommandCodec.sizeBound(unlock) - commandBytes();
+        int first = 0;
+        while (excess > 0 && first < floors.size()) {
+            excess -= CommandCodec.sizeBound(floors.get(first++));
+        }
+        return first == 0
+                ? unlock
+                : new Command.SoftUnlock(unlock.id(), List.of(), unlock.marks(), floors.subList(first, floors.size()));
     }
 
     /** Queues all commands before it sends any. */

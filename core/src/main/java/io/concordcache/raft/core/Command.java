@@ -719,8 +719,7 @@ public sealed interface Command {
         @Override
         public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
             CacheData cache = state.data(slot.cacheId());
-            return List.of(
-                    cache == null ? Outcome.NO_CACHE : cache.putFromLoad(this, stamp, changes));
+            return List.of(cache == null ? Outcome.NO_CACHE : cache.putFromLoad(this, stamp, changes));
         }
 
         @Override

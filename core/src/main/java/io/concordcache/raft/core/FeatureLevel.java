@@ -52,7 +52,7 @@ public final class FeatureLevel {
             disabled.addAll(List.of("soft locks for cache annotations", "batched access expiry", "shard recovery"));
         }
         if (level < PREFIX_LOCKS) {
-            disabled.add("Hibernate invalidation by role");
+            disabled.addAll(List.of("Hibernate invalidation by role", "Hibernate version checks"));
         }
         return List.copyOf(disabled);
     }

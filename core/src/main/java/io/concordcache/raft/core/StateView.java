@@ -249,7 +249,8 @@ public final class StateView implements AutoCloseable {
                 for (Map.Entry<Bytes, Long> written : guard.prefixFloors().entrySet()) {
                     visitor.prefixFloor(info.id(), written.getKey(), written.getValue());
                 }
-                for (Map.Entry<Bytes, VersionFloors.Floor> of : guard.versionFloors().all().entrySet()) {
+                for (Map.Entry<Bytes, VersionFloors.Floor> of :
+                        guard.versionFloors().all().entrySet()) {
                     VersionFloors.Floor floor = of.getValue();
                     visitor.versionFloor(info.id(), of.getKey(), floor.rowVersion(), floor.deadlineMillis());
                 }

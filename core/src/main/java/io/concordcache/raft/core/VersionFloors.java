@@ -42,7 +42,11 @@ final class VersionFloors {
     /** Like {@link #set}, but lowers neither the version nor the deadline. */
     void raise(Bytes key, Floor floor) {
         Floor old = floors.getOrDefault(key, floor);
-        set(key, new Floor(Math.max(old.rowVersion, floor.rowVersion), Math.max(old.deadlineMillis, floor.deadlineMillis)));
+        set(
+                key,
+                new Floor(
+                        Math.max(old.rowVersion, floor.rowVersion),
+                        Math.max(old.deadlineMillis, floor.deadlineMillis)));
     }
 
     void drop(Bytes key) {

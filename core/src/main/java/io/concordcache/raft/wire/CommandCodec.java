@@ -112,13 +112,18 @@ public final class CommandCodec {
                 size += (long) OVERHEAD + mark.key().length();
             }
             for (Command.VersionFloor floor : unlock.floors()) {
-                size += (long) OVERHEAD + floor.slot().key().length();
+                size += sizeBound(floor);
             }
             return size;
         }
         ByteWriter out = new ByteWriter(OVERHEAD);
         writeCommand(out, command);
         return out.length();
+    }
+
+    /** Returns a version floor's share of {@link #sizeBound(Command)}. */
+    public static long sizeBound(Command.VersionFloor floor) {
+        return (long) OVERHEAD + floor.slot().key().length();
     }
 
     private static int valueLength(Command.Write write) {

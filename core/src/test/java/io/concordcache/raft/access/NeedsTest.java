@@ -118,6 +118,9 @@ class NeedsTest {
                         List.of(new PrefixLock(8, KEY, 0, List.of())),
                         List.of(new WriteCheck(SLOT, false, 1))),
                 List.of("any", "WRITE 8", "WRITE 7"));
+        all.put(
+                new Command.SoftUnlock(LOCK, List.of(), List.of(), List.of(new Command.VersionFloor(SLOT, 1, 1))),
+                List.of("any", "WRITE 7"));
         all.put(new Command.PutFromLoad(SLOT, 1, KEY), List.of("WRITE 7"));
         all.put(new Command.BeginUpdate(7, new LockId(1, 1), 1, true, List.of()), List.of("WRITE 7"));
         all.put(new Command.EndUpdate(7, new LockId(1, 1), true, List.of()), List.of("WRITE 7"));

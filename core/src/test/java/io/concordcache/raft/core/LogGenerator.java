@@ -121,6 +121,9 @@ final class LogGenerator {
         if (driver.state().level() >= FeatureLevel.PREFIX_LOCKS && random.nextInt(8) == 0) {
             return extendedLock(random);
         }
+        if (driver.state().level() >= FeatureLevel.VERSION_FLOORS && random.nextInt(4) == 0) {
+            return versioned(random);
+        }
         Bytes key = key(random.nextInt(4));
         return switch (random.nextInt(34)) {
             case 0 ->
@@ -187,6 +190,24 @@ final class LogGenerator {
                         random,
                         () -> new WriteCheck(
                                 new Slot(cache(random), keyPart(random)), random.nextBoolean(), since(random))));
+    }
+
+    private Command versioned(Random random) {
+        if (random.nextInt(5) == 0) {
+            return new Command.SoftUnlock(
+                    lockId(random),
+                    List.of(),
+                    List.of(),
+                    upTo(
+                            6,
+                            random,
+                            () -> new Command.VersionFloor(slot(random), random.nextInt(5), random.nextInt(200))));
+        }
+        return new Command.PutFromLoad(
+                slot(random),
+                driver.state().lastStamp() + 1,
+                Bytes.wrap(new byte[random.nextInt(5)]),
+                random.nextInt(5));
     }
 
     private static <T> List<T> upTo(int count, Random random, Supplier<T> next) {

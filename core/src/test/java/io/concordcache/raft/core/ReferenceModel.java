@@ -15,6 +15,8 @@ import java.util.TreeSet;
 final class ReferenceModel {
     record Held(long token, long until) {}
 
+    record Lowest(long version, long until) {}
+
     static final class Cache {
         final CacheDefinition definition;
         final TreeMap<Bytes, Entry> entries = new TreeMap<>();
@@ -22,6 +24,7 @@ final class ReferenceModel {
         final TreeMap<Bytes, Long> written = new TreeMap<>();
         final TreeSet<Bytes> contended = new TreeSet<>();
         final TreeMap<Bytes, Long> writtenPrefixes = new TreeMap<>();
+        final TreeMap<Bytes, Lowest> lowest = new TreeMap<>();
         long floor;
 
         Cache(CacheDefinition definition) {
@@ -175,6 +178,7 @@ final class ReferenceModel {
                 cache.contended.add(key);
             }
             cache.written.merge(key, last, Math::max);
+            cache.lowest.remove(key);
             remove(invalidate.slot());
             return List.of(stamped(Outcome.Status.HELD));
         }
@@ -187,6 +191,7 @@ final class ReferenceModel {
 
     private void clear(long id, Cache cache) {
         cache.entries.clear();
+        cache.lowest.clear();
         if (level < 2) {
             cache.locks.clear();
         }
@@ -245,6 +250,7 @@ final class ReferenceModel {
         Slot prefix = new Slot(lock.cacheId(), lock.prefix());
         Cache cache = caches.get(lock.cacheId());
         holder.prefixes().add(prefix);
+        cache.lowest.keySet().removeIf(key -> lock.since() == 0 && covers(prefix, new Slot(lock.cacheId(), key)));
         soft.values().stream()
                 .flatMap(each -> each.slots().stream())
                 .filter(slot -> covers(prefix, slot))
@@ -319,13 +325,25 @@ final class ReferenceModel {
             if (cache == null) {
                 continue;
             }
-            boolean sure = holders(slot) == 1 && !cache.contended.contains(slot.key()) && last > lastWrite(slot);
             Bytes value = null;
             for (Command.Fill fill : unlock.fills()) {
                 value = fill.slot().equals(slot) ? fill.value() : value;
             }
-            if (sure && value != null) {
+            if (isSure(slot) && value != null) {
                 fill(slot, value);
+            }
+        }
+        for (Command.VersionFloor floor : unlock.floors()) {
+            Slot slot = floor.slot();
+            Cache cache = caches.get(slot.cacheId());
+            if (cache != null) {
+                cache.lowest.merge(
+                        slot.key(),
+                        new Lowest(floor.rowVersion(), plus(floor.ttlMillis())),
+                        (old, sent) -> lock.slots().contains(slot) && isSure(slot)
+                                ? sent
+                                : new Lowest(
+                                        Math.max(old.version(), sent.version()), Math.max(old.until(), sent.until())));
             }
         }
         soft.remove(unlock.id());
@@ -337,6 +355,12 @@ final class ReferenceModel {
             }
         }
         return stamped(Outcome.Status.HELD);
+    }
+
+    private boolean isSure(Slot slot) {
+        return holders(slot) == 1
+                && !caches.get(slot.cacheId()).contended.contains(slot.key())
+                && last > lastWrite(slot);
     }
 
     private void release(Soft lock, long written) {
@@ -389,6 +413,15 @@ final class ReferenceModel {
             return stamped(Outcome.Status.FAILED);
         }
         Entry before = cache.entries.get(slot.key());
+        Lowest lowest = cache.lowest.get(slot.key());
+        boolean applies = lowest != null && (before != null || lowest.until() > now());
+        if (!put.isVersioned()) {
+            cache.lowest.compute(slot.key(), (key, same) -> applies ? same : null);
+        } else if (applies && put.rowVersion() < lowest.version()) {
+            return stamped(Outcome.Status.FAILED);
+        } else if (lowest != null || (before != null && !before.value().equals(put.value()))) {
+            cache.lowest.put(slot.key(), new Lowest(put.rowVersion(), applies ? lowest.until() : 0));
+        }
         if (before == null
                 || before.expiresAtMillis() != Long.MAX_VALUE
                 || !before.value().equals(put.value())) {

@@ -82,6 +82,11 @@ class StateViewTest {
         }
 
         @Override
+        public void versionFloor(long cacheId, Bytes key, long rowVersion, long deadlineMillis) {
+            note("version floor", cacheId, key, rowVersion, deadlineMillis);
+        }
+
+        @Override
         public void softLock(LockId id, long deadlineMillis, long ttlMillis, List<Slot> slots, List<Long> caches) {
             note("soft lock", id, deadlineMillis, ttlMillis, slots, caches);
         }

@@ -492,6 +492,28 @@ public abstract class CacheStoreContract {
     }
 
     @Test
+    void aBatchedLoadBelowTheVersionFloorReachesNoNearCache() {
+        long region = createUnpartitioned();
+        Slot slot = new Slot(region, bytes("k"));
+        LockId id = new LockId(region, 1);
+        try (EntryReader reader = store.reader(region, new NearBounds(10, PATIENCE))) {
+            assertThat(reader.get(slot.key(), LINEARIZABLE)).isNull();
+            store.execute(new Command.SoftLock(id, 60_000, List.of(slot), List.of()));
+            List<Command.VersionFloor> floors = List.of(new Command.VersionFloor(slot, 5, 60_000));
+            long unlocked = store.execute(new Command.SoftUnlock(id, List.of(), List.of(), floors))
+                    .afterVersion();
+            assertThat(store.lastStamp()).isGreaterThanOrEqualTo(unlocked);
+
+            Command.PutFromLoad stale = new Command.PutFromLoad(slot, unlocked + 1, bytes("old"), 4);
+            Command.PutFromLoad fresh = new Command.PutFromLoad(slot, unlocked + 1, bytes("new"), 5);
+            assertThat(store.submitLoads(List.of(stale, fresh, stale)))
+                    .map(outcomes -> outcomes.join().get(0).status())
+                    .containsExactly(Outcome.Status.FAILED, Outcome.Status.HELD, Outcome.Status.FAILED);
+            assertThat(reader.get(slot.key(), LINEARIZABLE).value()).isEqualTo(bytes("new"));
+        }
+    }
+
+    @Test
     void aPrefixLockRemovesOnlyItsEntriesFromNearCaches() {
         long region = createUnpartitioned();
         List<Bytes> keys = List.of(bytes("a1"), bytes("a2"), bytes("b1"));

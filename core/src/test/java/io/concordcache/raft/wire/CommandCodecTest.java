@@ -12,6 +12,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Slot;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -232,6 +233,21 @@ class CommandCodecTest {
         assertThatThrownBy(() -> new LogEntry(0, unregistered, 0, 0, List.of(create)))
                 .hasMessageContaining("CreateCache")
                 .hasMessageNotContaining("forged");
+    }
+
+    @Test
+    void unversionedCommandsWithTheTagsOfLevel4AreRefused() {
+        Bytes plain = CommandCodec.encodeCommand(new Command.SoftUnlock(new LockId(1, 1), List.of(), List.of()));
+        byte[] unlock = java.util.Arrays.copyOf(plain.unwrap(), plain.length() + 1); // an empty list
+        unlock[0] = 21;
+        byte[] load = CommandCodec.encodeCommand(new Command.PutFromLoad(new Slot(1, plain), 1, plain, 0))
+                .unwrap();
+        ByteBuffer.wrap(load).putLong(load.length - Long.BYTES, Command.PutFromLoad.NO_VERSION);
+        for (byte[] bytes : List.of(unlock, load)) {
+            assertThatThrownBy(() -> CommandCodec.decodeCommand(Bytes.wrap(bytes)))
+                    .isInstanceOf(CorruptDataException.class)
+                    .hasMessageContaining("a versioned");
+        }
     }
 
     @Test

@@ -94,7 +94,7 @@ class FrozenFeatureLevelTest {
     @Test
     void backupsHaveNoNewRecords() throws IOException {
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
-        SnapshotCodec.writeBackup(GoldenSamples.machineWithPrefixes().view(), "cluster", backup);
+        SnapshotCodec.writeBackup(GoldenSamples.machineWithFloors().view(), "cluster", backup);
         assertThat(recordTags(backup.toByteArray())).allMatch(tag -> tag < FROZEN_SNAPSHOT_TAGS);
     }
 

@@ -41,7 +41,8 @@ class GoldenBytesTest {
             "snapshot-2-shards.hex",
             "snapshot-2-locks.hex",
             "snapshot-3-shards.hex",
-            "snapshot-4-prefixes.hex");
+            "snapshot-4-prefixes.hex",
+            "snapshot-4-floors.hex");
 
     private static final int MESSAGE_TYPES_OF_0_1_0 = 27; // 15 requests, 12 responses
     private static final String CLUSTER = "cluster";
@@ -285,6 +286,14 @@ class GoldenBytesTest {
         assertThat(read.state().shards().isSuspended()).isTrue();
         assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
         assertThat(SnapshotCodecTest.write(ShardSamples.suspendedMachine())).isEqualTo(bytes);
+    }
+
+    @Test
+    void aSnapshotWithVersionFloorsRoundTrips(@TempDir Path directory) throws IOException {
+        byte[] bytes = snapshot("snapshot-4-floors.hex");
+        CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot.bin"), bytes), "cluster");
+        assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
+        assertThat(SnapshotCodecTest.write(GoldenSamples.machineWithFloors())).isEqualTo(bytes);
     }
 
     @Test

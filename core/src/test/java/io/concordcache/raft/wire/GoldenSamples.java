@@ -93,7 +93,13 @@ final class GoldenSamples {
                     List.of(),
                     List.of(
                             new WriteCheck(new Slot(CACHE, KEY), false, 5),
-                            new WriteCheck(new Slot(CACHE, VALUE), true, 6)))));
+                            new WriteCheck(new Slot(CACHE, VALUE), true, 6)))),
+            entry(new Command.SoftUnlock(
+                    new LockId(7, 1),
+                    List.of(new Command.Fill(new Slot(CACHE, KEY), VALUE)),
+                    List.of(new Slot(CACHE + 1, VALUE)),
+                    List.of(new Command.VersionFloor(new Slot(CACHE, KEY), -2, 60_000)))),
+            entry(new Command.PutFromLoad(new Slot(CACHE, KEY), 5, VALUE, 6)));
 
     private GoldenSamples() {}
 
@@ -130,6 +136,18 @@ final class GoldenSamples {
                 new Command.SoftLock(new LockId(7, 4), 60_000, List.of(), List.of(), released, List.of()),
                 new Command.SoftUnlock(new LockId(7, 4), List.of(), List.of()));
         machine.apply(new LogEntry(1_002, new ClientId(1, 2), 3, 2, commands));
+        return machine;
+    }
+
+    /** Returns {@link #machineWithPrefixes} with two version floors that are not in key order. */
+    static CacheMachine machineWithFloors() {
+        CacheMachine machine = machineWithPrefixes();
+        long cache = machine.state().cache("region").id();
+        List<Command.VersionFloor> floors = List.of(
+                new Command.VersionFloor(new Slot(cache, VALUE), -2, Long.MAX_VALUE),
+                new Command.VersionFloor(new Slot(cache, KEY), 6, 60_000));
+        Command unlock = new Command.SoftUnlock(new LockId(7, 2), List.of(), List.of(), floors);
+        machine.apply(new LogEntry(1_003, new ClientId(1, 2), 4, 3, List.of(unlock)));
         return machine;
     }
 

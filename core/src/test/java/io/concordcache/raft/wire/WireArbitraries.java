@@ -116,6 +116,10 @@ final class WireArbitraries {
         Arbitrary<PrefixLock> prefixes = Combinators.combine(
                         ids, bytes(), ids, bytes().list().ofMaxSize(3))
                 .as(PrefixLock::new);
+        Arbitrary<Long> rowVersions = Arbitraries.oneOf(ids, Arbitraries.just(Command.PutFromLoad.NO_VERSION));
+        Arbitrary<Command.VersionFloor> floors = Combinators.combine(
+                        slots, rowVersions, Arbitraries.longs().greaterOrEqual(0))
+                .as(Command.VersionFloor::new);
         Arbitrary<WriteCheck> checks =
                 Combinators.combine(slots, Arbitraries.of(true, false), ids).as(WriteCheck::new);
         all.put(
@@ -134,17 +138,19 @@ final class WireArbitraries {
                                 lockIds,
                                 slots.list().uniqueElements().ofMaxSize(7),
                                 Arbitraries.integers().between(0, 7),
-                                bytes())
-                        .as((id, some, fills, value) -> new Command.SoftUnlock(
+                                bytes(),
+                                floors.list().ofMaxSize(2))
+                        .as((id, some, fills, value, versions) -> new Command.SoftUnlock(
                                 id,
                                 some.stream()
                                         .limit(fills)
                                         .map(slot -> new Command.Fill(slot, value))
                                         .toList(),
-                                some.stream().skip(fills).toList())));
+                                some.stream().skip(fills).toList(),
+                                versions)));
         all.put(
                 Command.PutFromLoad.class,
-                Combinators.combine(slots, ids, bytes()).as(Command.PutFromLoad::new));
+                Combinators.combine(slots, ids, bytes(), rowVersions).as(Command.PutFromLoad::new));
         all.put(Command.Invalidate.class, slots.map(Command.Invalidate::new));
         all.put(Command.UnlockKey.class, Combinators.combine(ids, bytes(), ids).as(Command.UnlockKey::new));
         return all;

@@ -150,7 +150,7 @@ class WireFuzzTest {
         try {
             List<byte[]> valid = List.of(
                     SnapshotCodecTest.write(full()),
-                    SnapshotCodecTest.write(GoldenSamples.machineWithPrefixes()),
+                    SnapshotCodecTest.write(GoldenSamples.machineWithFloors()),
                     SnapshotCodecTest.write(ShardSamples.machine()),
                     SnapshotCodecTest.write(ShardSamples.suspendedMachine()),
                     SnapshotCodecTest.write(SnapshotCodecTest.sample()),

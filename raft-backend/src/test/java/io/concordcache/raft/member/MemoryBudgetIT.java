@@ -13,6 +13,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.PrefixLock;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.settings.ClientSettings;
@@ -28,6 +29,7 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -126,6 +128,7 @@ class MemoryBudgetIT {
                 .as("a small overwrite")
                 .isTrue();
         anUnlockPassesWithoutItsValue(store, pinned);
+        anUnlockPassesWithTooManyFloors(store, pinned);
         refusalsDoNotHoldBackOtherCommands(store, pinned, accepted);
 
         for (int i = 0; i < 3; i++) {
@@ -134,6 +137,7 @@ class MemoryBudgetIT {
         await().atMost(PATIENCE)
                 .ignoreExceptions()
                 .until(() -> store.execute(put(pinned, accepted, 2 * VALUE)).held());
+        theFloorsOfBothUnlocksApply(store, pinned);
         store.execute(new Command.DestroyCache(pinned));
         store.execute(new Command.DestroyCache(bounded));
     }
@@ -147,10 +151,28 @@ class MemoryBudgetIT {
                         .held())
                 .isTrue();
         Command.Fill fill = new Command.Fill(slot, Bytes.wrap(new byte[2 * VALUE]));
-        assertThat(store.execute(new Command.SoftUnlock(id, List.of(fill), List.of()))
+        List<Command.VersionFloor> floors = List.of(new Command.VersionFloor(slot, 5, 60_000));
+        assertThat(store.execute(new Command.SoftUnlock(id, List.of(fill), List.of(), floors))
                         .held())
                 .isTrue();
         assertThat(store.get(cache, key(-1), ReadLevel.LINEARIZABLE)).isNull();
+    }
+
+    private static void anUnlockPassesWithTooManyFloors(CacheStore store, long cache) {
+        LockId id = new LockId(store.lastStamp(), cache);
+        Slot slot = new Slot(cache, key(-3));
+        store.execute(new Command.SoftLock(id, 60_000, List.of(slot), List.of()));
+        List<Command.VersionFloor> floors = Collections.nCopies(500_000, new Command.VersionFloor(slot, 5, 60_000));
+        assertThat(store.execute(new Command.SoftUnlock(id, List.of(), List.of(), floors))
+                        .held())
+                .isTrue();
+    }
+
+    private static void theFloorsOfBothUnlocksApply(CacheStore store, long cache) {
+        for (Bytes key : List.of(key(-1), key(-3))) {
+            Command stale = new Command.PutFromLoad(new Slot(cache, key), store.lastStamp() + 1, Bytes.EMPTY, 4);
+            assertThat(store.execute(stale).status()).isEqualTo(Outcome.Status.FAILED);
+        }
     }
 
     private static void refusalsDoNotHoldBackOtherCommands(CacheStore store, long cache, int entries) {
