@@ -1,6 +1,7 @@
 package io.concordcache.hibernate;
 
 import io.concordcache.hibernate.access.DomainAccess;
+import io.concordcache.hibernate.access.StaleEntryEvictor;
 import io.concordcache.hibernate.change.ChangeMetrics;
 import io.concordcache.hibernate.change.ChangePoller;
 import io.concordcache.hibernate.codec.KeyCodec;
@@ -11,6 +12,8 @@ import io.concordcache.hibernate.compat.FlushPlanDecorators;
 import io.concordcache.hibernate.compat.LoadListenerAdapter;
 import io.concordcache.hibernate.compat.MultiLoadDecorator;
 import io.concordcache.hibernate.compat.PostLoadListenerAdapter;
+import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.compat.SpringIsolation;
 import io.concordcache.hibernate.compat.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
@@ -29,9 +32,11 @@ import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.JdbcOutbox;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.transaction.DatabaseTraits;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.SharedTransaction;
 import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.jdbc.ReplicaDetector;
 import io.concordcache.raft.log.Log;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.hibernate.boot.Metadata;
+import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
 import org.hibernate.boot.spi.SessionFactoryOptions;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.RegionFactory;
@@ -59,6 +65,7 @@ final class SessionFactoryCache implements RegionContext {
     private final ValueCodec values;
     private final KeyCodec keys;
     private final FreshnessGate freshness;
+    private final DatabaseTraits traits;
     private final SharedTransaction.JtaRegistry<SessionLocks> jtaTransactions = new SharedTransaction.JtaRegistry<>();
     private final StatementListener invalidator = new StatementInvalidator(this);
     private final Set<String> warnings = ConcurrentHashMap.newKeySet();
@@ -86,6 +93,12 @@ final class SessionFactoryCache implements RegionContext {
                 () -> store()::classFilter,
                 this::sessionFactory);
         freshness = new FreshnessGate(settings.sqlChanges());
+        traits = new DatabaseTraits(
+                settings.visibility(),
+                () -> database().isolation(),
+                new SpringIsolation(options.getServiceRegistry().requireService(ClassLoaderService.class)),
+                new ReplicaDetector(),
+                this::warnOnce);
         keys = new KeyCodec(values::keyMarshaller);
     }
 
@@ -240,7 +253,8 @@ final class SessionFactoryCache implements RegionContext {
         if (session.getJdbcCoordinator() != null) {
             observe(session); // it is being deserialized
         }
-        return new TransactionSync(session, store(), jtaTransactions);
+        SessionInternals.observeFailures(session, new StaleEntryEvictor(session)::onFailure);
+        return new TransactionSync(session, store(), jtaTransactions, traits);
     }
 
     private void observe(SharedSessionContractImplementor session) {
@@ -305,7 +319,7 @@ final class SessionFactoryCache implements RegionContext {
 
     @Override
     public void warnOnce(String message) {
-        if (warnings.add(message)) {
+        if (!warnings.contains(message) && warnings.add(message)) {
             LOG.warn(message);
         }
     }

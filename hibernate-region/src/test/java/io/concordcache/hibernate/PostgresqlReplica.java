@@ -39,7 +39,10 @@ public final class PostgresqlReplica implements AutoCloseable {
 
     /** Replays each commit no earlier than the given time after it. */
     public void delay(Duration lag) {
-        execute(url(primary), "alter system set recovery_min_apply_delay = " + lag.toMillis(), "select pg_reload_conf()");
+        execute(
+                url(primary),
+                "alter system set recovery_min_apply_delay = " + lag.toMillis(),
+                "select pg_reload_conf()");
         awaitTrue("setting = '" + lag.toMillis() + "' from pg_settings where name = 'recovery_min_apply_delay'");
     }
 

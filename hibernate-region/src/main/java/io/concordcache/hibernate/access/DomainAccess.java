@@ -5,6 +5,8 @@ import io.concordcache.hibernate.compat.Callers;
 import io.concordcache.hibernate.compat.ModelInternals;
 import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Dependency;
+import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.read.CachedRole;
 import io.concordcache.hibernate.read.DomainReader;
@@ -21,9 +23,9 @@ import io.concordcache.raft.core.Bytes;
 import jakarta.persistence.CacheStoreMode;
 import java.io.Serializable;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.DomainDataRegion;
 import org.hibernate.cache.spi.access.AccessType;
@@ -47,6 +49,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     /** Null until the mapping is known. */
     private volatile @Nullable Boolean hasReferences;
+
+    /** Null until the mapping is known. */
+    private volatile @Nullable Boolean isImmutable;
 
     /** Null until the mapping is known. */
     private volatile @Nullable RoleInvalidator invalidator;
@@ -104,9 +109,42 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     public boolean isReadable(SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity) {
         return storesValues()
                 && region.isUsable()
-                && context().freshness().allows(role, session.getTenantIdentifierValue() != null)
                 && !isBypassedBy(session, entity)
-                && !TransactionSync.of(session).locks().isPending(handle(), key);
+                && !TransactionSync.of(session).locks().isPending(handle(), key)
+                && (isImmutable() || TransactionSync.of(session).view().allowsHits())
+                && context().freshness().allows(role, session);
+    }
+
+    @Override
+    public final @Nullable Object read(SharedSessionContractImplementor session, Bytes key, boolean isLocal) {
+        TransactionSync transaction = TransactionSync.of(session);
+        return region.value(
+                key,
+                tag.get(),
+                isLocal,
+                version -> version < transaction.locks().pendingSince(handle())
+                        && transaction.view().shows(version));
+    }
+
+    /** Returns whether the role is an entity that is never updated and reads no other rows, or its natural id. */
+    private boolean isImmutable() {
+        Boolean known = isImmutable;
+        if (known == null) {
+            DependencyGraph graph = context().mapping().graph();
+            known = role.kind() != Role.Kind.COLLECTION
+                    && (isReadOnly()
+                            || !context()
+                                    .sessionFactory()
+                                    .getMappingMetamodel()
+                                    .getEntityDescriptor(role.name())
+                                    .isMutable())
+                    && graph.tables().stream()
+                            .flatMap(table -> graph.dependenciesOn(table).stream())
+                            .filter(each -> each.role().equals(role))
+                            .allMatch(Dependency::isPerEntry);
+            isImmutable = known;
+        }
+        return known;
     }
 
     private boolean storesValues() {
@@ -155,9 +193,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             return null;
         }
         Object value = DomainReader.read(this, session, (RegionKey) key);
-        long pendingSince = TransactionSync.of(session).locks().pendingSince(handle());
-        if (value == null
-                || (pendingSince != Long.MAX_VALUE && !region.reader().isOlderThan(bytes(key), pendingSince))) {
+        if (value == null) {
             return null;
         }
         onRead(session, (RegionKey) key, value);
@@ -224,10 +260,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             Object value,
             @Nullable Object version,
             boolean minimalPutOverride) {
-        TransactionSync transaction = TransactionSync.of(session);
         // Comes first, because the session must remember untrusted state in an outage too.
         boolean mayCache = equalsLoadById(session, (RegionKey) key, value)
-                && isUnchanged(session, bytes(key))
+                && LoadWriter.isUnchanged(session, handle(), bytes(key))
                 && invalidator().isReachable((RegionKey) key);
         if (!storesValues() || !region.isUsable() || isBypassedBy(session, ((RegionKey) key).entity())) {
             return false;
@@ -242,36 +277,29 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         if (mayCache) {
             onRead(session, (RegionKey) key, value);
         }
+        LoadWriter load = new LoadWriter(region, role, tag.get(), session, bytes(key));
         // Hibernate 6.6 has no CacheMode.isRefreshEnabled.
         if (session.getCacheMode().getJpaStoreMode() == CacheStoreMode.REFRESH) {
-            return refresh(
-                    transaction, bytes(key), mayCache && !transaction.locks().hasPending() ? value : null);
+            return load.replace(mayCache ? value : null, RowVersions.NONE);
         }
         // Hibernate 6.6 does not pass the minimal-puts setting when it loads entities.
         boolean isMinimal = minimalPutOverride
                 || session.getFactory().getSessionFactoryOptions().isMinimalPutsEnabled();
-        if (!mayCache || (isMinimal && region.reader().containsLocally(bytes(key), tag.get()))) {
-            return false;
+        long rowVersion = role.kind() == Role.Kind.ENTITY ? RowVersions.rank(version) : RowVersions.NONE;
+        int order = rowVersion == RowVersions.NONE ? 0 : compareWithCached(session, (RegionKey) key, rowVersion);
+        if (order > 0) {
+
+            StaleEntryEvictor.evictQueries(session, Objects.requireNonNull(((RegionKey) key).entity()));
+            return load.replace(mayCache ? value : null, rowVersion);
         }
-        Bytes state = context().values().write(region.getName(), tag.get(), value);
-        return state != null
-                && !(isMinimal && region.writer().wasSent(bytes(key), state, transaction))
-                && send(transaction, state, () -> region.writer().offerLoad(bytes(key), state, transaction));
+        return mayCache
+                && order == 0
+                && (isMinimal ? load.putIfAbsent(value, rowVersion) : load.put(value, rowVersion));
     }
 
-    /** Returns false if a load may show the transaction's own changes. The store rejects it if the key is locked later. */
-    private boolean isUnchanged(SharedSessionContractImplementor session, Bytes key) {
-        SessionLocks locks = TransactionSync.of(session).locks();
-        return !locks.hasPending()
-                || (session.isTransactionInProgress()
-                        && !locks.isPending(handle(), key)
-                        && !locks.hasInserted(handle()));
-    }
-
-    private boolean send(TransactionSync transaction, Bytes state, BooleanSupplier sending) {
-        return (isWatched() || transaction.mayReadOwnChanges())
-                ? transaction.sendAfterCommit(state, sending)
-                : sending.getAsBoolean();
+    /** Compares a loaded row's version with that of the entry. Returns 0 if this node has none, and the store then compares them. */
+    int compareWithCached(SharedSessionContractImplementor session, RegionKey key, long rowVersion) {
+        return 0;
     }
 
     /** Returns whether the value that the session has just loaded is known to equal that of the role's own loader. */
@@ -284,16 +312,6 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     /** Returns the SQL of the role's custom loader, or null. */
     final @Nullable String loaderSql() {
         return context().mapping().loaderSql(role);
-    }
-
-    /** Replaces the entry, or evicts it if the loaded state is not trusted (null) or cannot be stored. */
-    private boolean refresh(TransactionSync transaction, Bytes key, @Nullable Object value) {
-        Bytes state = value != null ? context().values().write(region.getName(), tag.get(), value) : null;
-        if (state == null) {
-            region.writer().discard(key);
-            return false;
-        }
-        return send(transaction, state, () -> region.writer().refresh(key, state, transaction));
     }
 
     @Override
@@ -343,12 +361,24 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     @Override
     public final void unlockItem(SharedSessionContractImplementor session, Object key, @Nullable SoftLock lock) {
-        TransactionSync.of(session).locks().release(handle(), bytes(key));
+        SessionLocks locks = TransactionSync.of(session).locks();
+        if (locks.isDeferred() && Callers.isLockUpgrade()) {
+            evictOnRollback(session, key);
+        }
+        locks.release(handle(), bytes(key));
+    }
+
+    /** A refresh or a pessimistic lock may have found that the row differs. A commit evicts it in any case. */
+    private void evictOnRollback(SharedSessionContractImplementor session, Object key) {
+        TransactionSync.of(session).onRollback(() -> region.evictStale(List.of(bytes(key))));
     }
 
     @Override
     public final void remove(SharedSessionContractImplementor session, Object key) {
         lock(session, key); // usually already locked
+        if (Callers.isRefresh()) {
+            evictOnRollback(session, key);
+        }
     }
 
     /** Hibernate also names roles that do not read what an HQL update changes. A native statement may change more than it declares. */

@@ -9,6 +9,7 @@ import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.transaction.LoadOrigin;
 import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.core.Bytes;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.Objects;
@@ -73,6 +74,36 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
         return isComplete(entry(key, value));
     }
 
+    @Override
+    int compareWithCached(SharedSessionContractImplementor session, RegionKey key, long rowVersion) {
+        Bytes bytes = key.bytes();
+        if (compare(rowVersion, key, region().reader().peek(bytes, tag())) == 0
+                || TransactionSync.of(session).locks().isPending(handle(), bytes)) {
+            return 0;
+        }
+        return compare(
+                rowVersion, key, region().value(bytes, tag(), region().prepareRead(bytes))); // a peek may be stale
+    }
+
+    private int compare(long rowVersion, RegionKey key, @Nullable Object cached) {
+        long other = cached == null
+                ? RowVersions.NONE
+                : RowVersions.rank(entry(key, cached).getVersion());
+        return other == RowVersions.NONE ? 0 : Long.compare(rowVersion, other);
+    }
+
+    /** Makes the store refuse loads of older versions after the commit. The key must be locked by then. */
+    public void recordVersion(
+            SharedSessionContractImplementor session, Object key, @Nullable Object version, MutationType type) {
+        long rank = RowVersions.rank(version);
+        // Only a role that caches writes locks an insert, which lets the versions start again.
+        if (rank != RowVersions.NONE && cachesWrites()) {
+            TransactionSync.of(session)
+                    .locks()
+                    .recordVersion(handle(), bytes(key), type == MutationType.DELETE ? rank + 1 : rank);
+        }
+    }
+
     /** Returns false for state that a hit would not restore: without an eager attribute, or with a collection whose key has only nulls. */
     private boolean isComplete(CacheEntry entry) {
         EntityPersister entity =
@@ -101,6 +132,7 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     public boolean insert(
             SharedSessionContractImplementor session, Object key, Object value, @Nullable Object version) {
         lockNew(session, key);
+        recordVersion(session, key, version, MutationType.INSERT);
         return false;
     }
 
@@ -118,6 +150,7 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
             @Nullable Object currentVersion,
             @Nullable Object previousVersion) {
         checkWritable();
+        recordVersion(session, key, currentVersion, MutationType.UPDATE);
         TransactionSync.of(session).locks().recordWrite();
         return false;
     }

@@ -36,6 +36,14 @@ public final class Callers {
         return isInCall(frame -> frame.getMethodName().startsWith("upsert"));
     }
 
+    public static boolean isLockUpgrade() {
+        return isCalledFrom(Coupling.UPGRADE_LOCK::hasName);
+    }
+
+    public static boolean isRefresh() {
+        return isCalledFrom(Coupling.REFRESH::hasName);
+    }
+
     /** Returns whether Hibernate flushes because the transaction commits. */
     public static boolean isCommit() {
         return isInCall(frame -> Coupling.BEFORE_COMPLETION.hasName(frame.getMethodName()));

@@ -16,8 +16,10 @@ public final class ConnectionObserver {
     public enum User {
         /** To run a statement, or to create a value for one. */
         HIBERNATE,
-        /** Spring, to set or reset a transaction's isolation level and read-only flag. */
-        TRANSACTION_MANAGER,
+        /** Spring, to set a transaction's isolation level or read-only flag. */
+        SPRING_BEGIN,
+        /** Spring, to reset them. */
+        SPRING_CLEANUP,
         /** By {@code doWork}, {@code JdbcTemplate} or a nested transaction. It may keep the connection. */
         APPLICATION
     }
@@ -84,8 +86,8 @@ public final class ConnectionObserver {
         String type = caller.getClassName();
         if (type.startsWith("org.springframework.orm.")) {
             return switch (caller.getMethodName()) {
-                case "beginTransaction", "resetSessionState", "doBegin", "doCleanupAfterCompletion" ->
-                    User.TRANSACTION_MANAGER;
+                case "beginTransaction", "doBegin" -> User.SPRING_BEGIN;
+                case "resetSessionState", "doCleanupAfterCompletion" -> User.SPRING_CLEANUP;
                 default -> User.APPLICATION;
             };
         }

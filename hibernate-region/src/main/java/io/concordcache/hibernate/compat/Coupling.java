@@ -52,6 +52,9 @@ enum Coupling {
             Need.ALWAYS, "resource.transaction.spi.TransactionCoordinatorBuilder#buildTransactionCoordinator/2"),
     LOGICAL_CONNECTION(Need.ALWAYS, "engine.jdbc.internal.JdbcCoordinatorImpl#logicalConnection"),
     PHYSICAL_CONNECTION(Need.ALWAYS, "resource.jdbc.spi.LogicalConnectionImplementor#getPhysicalConnection/0"),
+    EXCEPTION_CONVERTER(Need.ALWAYS, "internal.AbstractSharedSessionContract#exceptionConverter"),
+    REFRESH(Need.ALWAYS, "event.spi.RefreshEventListener#onRefresh/1"),
+    UPGRADE_LOCK(Need.ALWAYS, "loader.ast.internal.LoaderHelper#upgradeLock/4"),
     STATELESS_REFRESH(Need.ALWAYS, "internal.StatelessSessionImpl#refresh/3"),
 
     QUERY_SQL(Need.QUERY_CACHE, "cache.spi.QueryKey#sqlQueryString"),

@@ -1,10 +1,12 @@
 package io.concordcache.hibernate.compat;
 
+import io.concordcache.raft.jdbc.DriverConnections;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.dialect.Dialect;
 import org.hibernate.dialect.PostgreSQLDialect;
@@ -16,6 +18,7 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.internal.DefaultInitializeCollectionEventListener;
 import org.hibernate.event.spi.AbstractEvent;
 import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.resource.transaction.spi.TransactionCoordinator;
 import org.jspecify.annotations.Nullable;
 
 /** Answers questions about a session and its connection for which there is no stable SPI. */
@@ -30,11 +33,11 @@ public final class SessionInternals {
     /** After a failed statement, PostgreSQL answers a commit with a rollback, and its driver reports success. */
     public static boolean isAborted(Connection connection) throws SQLException {
         try {
-            Connection driver = connection.unwrap(Connection.class);
+            Connection driver = DriverConnections.of(connection);
             return String.valueOf(
                             driver.getClass().getMethod("getTransactionState").invoke(driver))
                     .equals("FAILED");
-        } catch (ReflectiveOperationException | SQLException poolHidesTheDriver) {
+        } catch (ReflectiveOperationException poolHidesTheDriver) {
             try (Statement statement = connection.createStatement()) {
                 return !statement.execute("select 1");
             }
@@ -98,5 +101,23 @@ public final class SessionInternals {
         Dialect dialect = session.getJdbcServices().getDialect();
         return dialect instanceof PostgreSQLDialect
                 || dialect.getClass().getSimpleName().matches("(?:Postgres|PostgreSQL|Cockroach).*");
+    }
+
+    /** A session joins a JTA transaction while its coordinator is being constructed. */
+    public static boolean usesJta(SharedSessionContractImplementor session) {
+        TransactionCoordinator coordinator = session.getTransactionCoordinator();
+        return coordinator == null
+                || coordinator.getTransactionCoordinatorBuilder().isJta();
+    }
+
+    /** Reports the exceptions that a session is about to throw, for which Hibernate has no event. */
+    public static void observeFailures(SharedSessionContractImplementor session, Consumer<Throwable> listener) {
+        var unused = session.getExceptionConverter(); // creates it
+        Proxies.decorate(Coupling.EXCEPTION_CONVERTER.member(), session, (method, arguments, invocation) -> {
+            if (arguments != null && arguments[0] instanceof Throwable failure) {
+                listener.accept(failure);
+            }
+            return invocation.proceed();
+        });
     }
 }

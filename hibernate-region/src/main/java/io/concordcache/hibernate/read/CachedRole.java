@@ -13,6 +13,14 @@ public interface CachedRole {
     /** Returns whether the session may read the key from the cache now. The entity type is null for other data. */
     boolean isReadable(SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity);
 
+    /**
+     * Returns the value of a readable key by a linearizable read, or null if it is absent or too new for the session's transaction.
+     *
+     * @param isLocal the result of {@link BaseRegion#prepareRead}
+     */
+    @Nullable
+    Object read(SharedSessionContractImplementor session, Bytes key, boolean isLocal);
+
     /** Returns the tag of the values. A key must have been {@linkplain #isReadable readable}. */
     long tag();
 

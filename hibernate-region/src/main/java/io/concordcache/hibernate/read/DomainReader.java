@@ -39,7 +39,7 @@ public final class DomainReader {
             return null;
         }
         boolean isLocal = region.prepareRead(key.bytes());
-        Object value = isLocal ? region.value(key.bytes(), role.tag(), true) : readRemote(role, session, key);
+        Object value = isLocal ? role.read(session, key.bytes(), true) : readRemote(role, session, key);
         boolean isHit = value != null
                 && (starting == null
                         ? isWorthServing(role, session, key, value)
@@ -74,14 +74,14 @@ public final class DomainReader {
             prefetchPending(role, session, key);
         }
         if (region.reader().isLocal(key.bytes())) {
-            return region.value(key.bytes(), role.tag(), true);
+            return role.read(session, key.bytes(), true);
         }
         Object value = null;
         if (reads.isWorthAsking(key.bytes())) {
             if (reads.isFirstRoundTrip()) {
                 prefetchCollections(session, key);
             }
-            value = region.value(key.bytes(), role.tag(), false);
+            value = role.read(session, key.bytes(), false);
         }
         reads.recordRemoteRead(value != null);
         return value;

@@ -36,7 +36,7 @@ final class PlannedValues {
         Object value = values.get(key);
         BaseRegion region = role.region();
         if (value == null && region.reader().containsLocally(key, role.tag())) {
-            value = region.value(key, role.tag(), region.prepareRead(key));
+            value = role.read(session, key, region.prepareRead(key));
             if (value != null) {
                 values.put(key, value);
             }

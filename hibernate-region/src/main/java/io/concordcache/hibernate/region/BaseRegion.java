@@ -27,6 +27,8 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreCacheHandle;
 import io.concordcache.raft.store.StoreException;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.LongPredicate;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.ExtendedStatisticsSupport;
 import org.hibernate.cache.spi.Region;
@@ -277,9 +279,14 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
      * @param isLocal the result of {@link #prepareRead}
      */
     public final @Nullable Object value(Bytes key, long tag, boolean isLocal) {
+        return value(key, tag, isLocal, version -> true);
+    }
+
+    /** The same, but also returns null unless the entry's version is visible. */
+    public final @Nullable Object value(Bytes key, long tag, boolean isLocal, LongPredicate isVisible) {
         OpenCache from = opened();
         long began = isLocal ? 0 : System.nanoTime();
-        Object value = from.reader.value(key, tag);
+        Object value = from.reader.value(key, tag, isVisible);
         if (!isLocal) {
             recordWaitSince(began);
         }
@@ -319,6 +326,19 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
     public final void invalidate(Bytes key) {
         store().execute(this, cacheId -> new Command.Invalidate(new Slot(cacheId, key)));
         writer().forgetSent(key);
+    }
+
+    /** Evicts entries that the database has contradicted, and waits a bounded time. Does nothing in an outage. */
+    public final void evictStale(List<Bytes> keys) {
+        if (isUsable() && !keys.isEmpty()) {
+            keys.forEach(this::offerEviction);
+            writer().awaitPending(keys.get(keys.size() - 1));
+        }
+    }
+
+    /** The same without waiting. The region must be open. */
+    public void offerEviction(Bytes key) {
+        writer().discard(key);
     }
 
     /** Releases this node's resources. The region remains in the store. */

@@ -11,6 +11,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Stamp;
 import java.util.List;
 import java.util.TimeZone;
 import java.util.function.BiPredicate;
@@ -56,7 +57,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
 
     @Override
     public @Nullable Object getFromCache(Object key, SharedSessionContractImplementor session) {
-        if (!isUsableBy(session)) {
+        if (!isUsableBy(session) || !TransactionSync.of(session).view().allowsHits()) {
             counters().miss();
             return null;
         }
@@ -91,7 +92,10 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             counters().miss();
         }
         boolean hasChanges = TransactionSync.of(session).locks().hasPending();
-        if (!isUsableBy(session) || (hasChanges && !readsUnchangedTables(session, query))) {
+        if (!isUsableBy(session)
+                || (hasChanges && !readsUnchangedTables(session, query))
+                || TransactionSync.of(session).getCachingTimestamp() == Stamp.ZERO
+                || !context().freshness().allowsLoadOfSpaces(TimestampsRegionImpl.tablesOf(query), session)) {
             return;
         }
         Bytes bytes = context().values().write(getName(), tag.get(), value);

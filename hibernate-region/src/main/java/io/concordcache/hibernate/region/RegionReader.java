@@ -14,6 +14,7 @@ import io.concordcache.raft.store.ReadLevel;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -87,12 +88,6 @@ public final class RegionReader {
         return store.read(region, () -> reader.get(key, ReadLevel.LINEARIZABLE));
     }
 
-    /** Returns whether the key has an entry that was stored before a timestamp. An earlier read has then returned no newer one. */
-    public boolean isOlderThan(Bytes key, long timestamp) {
-        Entry entry = entry(key);
-        return entry != null && entry.version() < timestamp;
-    }
-
     /** As {@link #entry} for the first key. The others are read into the near cache, if there is one. */
     @Nullable
     Entry firstOf(List<Bytes> keys) {
@@ -102,18 +97,18 @@ public final class RegionReader {
         });
     }
 
-    /** Returns the decoded value by a linearizable read, or null if it is absent or has another tag. */
+    /** Returns the decoded value by a linearizable read, or null if it is absent, has another tag, or its version is not visible. */
     @Nullable
-    Object value(Bytes key, long tag) {
+    Object value(Bytes key, long tag, LongPredicate isVisible) {
         NearEntry known = near == null ? null : near.get(key);
         if (known != null
                 && Boolean.TRUE.equals(
                         store.read(region, () -> known.isCurrent(reader, key, ReadLevel.LINEARIZABLE)))) {
-            return known.value();
+            return isVisible.test(known.version()) ? known.value() : null;
         }
         long revision = reader.revision(key);
         Entry entry = entry(key);
-        if (entry == null) {
+        if (entry == null || !isVisible.test(entry.version())) {
             return null;
         }
         if (near == null || known == null || !known.isDecodedFrom(entry)) {

@@ -54,34 +54,40 @@ public final class RegionWriter {
     }
 
     /** Like {@link #offer}, for state that a transaction has loaded, which is sent in a batch. */
-    public boolean offerLoad(Bytes key, Bytes value, TransactionSync transaction) {
+    public boolean offerLoad(Bytes key, Bytes value, long rowVersion, TransactionSync transaction) {
         if (!store.acceptsLoad(region)) {
             return false;
         }
         recordSent(key, value);
         remember(
                 key,
-                new Pending(settle(key, store.loads().add(region, load(key, value, transaction)), () -> DONE), true));
+                new Pending(
+                        settle(key, store.loads().add(region, load(key, value, rowVersion, transaction)), () -> DONE),
+                        true));
         transaction.reads().onLoadQueued();
         return true;
     }
 
-    private Command.PutFromLoad load(Bytes key, Bytes value, TransactionSync transaction) {
-        return new Command.PutFromLoad(region.slot(key), transaction.getCachingTimestamp(), value);
+    private Command.PutFromLoad load(Bytes key, Bytes value, long rowVersion, TransactionSync transaction) {
+        return new Command.PutFromLoad(
+                region.slot(key),
+                transaction.getCachingTimestamp(),
+                value,
+                store.clearer().hasPrefixLocks() ? rowVersion : Command.PutFromLoad.NO_VERSION);
     }
 
     /** Like {@link #offerLoad}, but follows all earlier loads, and evicts the current entry if it does not replace it. */
-    public boolean refresh(Bytes key, Bytes value, TransactionSync transaction) {
+    public boolean refresh(Bytes key, Bytes value, long rowVersion, TransactionSync transaction) {
         store.loads().flush();
         recordSent(key, value);
-        boolean isSent = track(key, store.offer(region, load(key, value, transaction)), () -> evict(key));
+        boolean isSent = track(key, store.offer(region, load(key, value, rowVersion, transaction)), () -> evict(key));
         if (!isSent) {
             discard(key);
         }
         return isSent;
     }
 
-    /** Evicts an entry that a refresh cannot replace. Waits only if too many loads are in flight. */
+    /** Evicts an entry that may be stale. Waits only if too many loads are in flight. */
     public void discard(Bytes key) {
         store.loads().flush();
         forgetSent(key);

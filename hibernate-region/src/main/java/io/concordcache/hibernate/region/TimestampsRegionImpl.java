@@ -9,7 +9,10 @@ import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,8 +44,8 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         if (isExcluded(key)
                 || context().mapping().limitations().isBypassedSpace(key)
                 || !isUsable()
-                || !context().freshness().allowsSpace(String.valueOf(key))
-                || transaction.locks().isSpacePending(this, space)) {
+                || transaction.locks().isSpacePending(this, space)
+                || !context().freshness().allowsSpace(String.valueOf(key), session)) {
             return Long.MAX_VALUE;
         }
         boolean isLocal = prepareRead(space);
@@ -51,12 +54,11 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
                 : readRemote(space, transaction.reads().query());
         if (entry != null) {
             countHit(isLocal);
-            return entry.version();
+            return transaction.view().shows(entry.version()) ? entry.version() : Long.MAX_VALUE;
         }
         counters().miss();
         // Not mapped, cleared, or a writer's lock expired: recreate the entry unless it is locked.
-        var unused = store().offer(
-                        this, new Command.PutFromLoad(slot(space), transaction.getCachingTimestamp(), Bytes.EMPTY));
+        var unused = store().offer(this, new Command.PutFromLoad(slot(space), store().now(), Bytes.EMPTY));
         return Long.MAX_VALUE;
     }
 
@@ -77,11 +79,13 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
         }
     }
 
-    static List<Bytes> spacesOf(SessionReads.@Nullable Query query) {
+    static Set<String> tablesOf(SessionReads.@Nullable Query query) {
         Set<String> tables = query == null ? null : query.statement().getAffectedTableNames();
-        return tables == null
-                ? List.of()
-                : tables.stream().map(KeyCodec::ofQuerySpace).toList();
+        return tables == null ? Set.of() : tables;
+    }
+
+    static List<Bytes> spacesOf(SessionReads.@Nullable Query query) {
+        return tablesOf(query).stream().map(KeyCodec::ofQuerySpace).toList();
     }
 
     /**
@@ -119,6 +123,20 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
     public void lock(SharedSessionContractImplementor session, String space) {
         if (!isExcluded(space)) {
             TransactionSync.of(session).locks().lockSpace(this, KeyCodec.ofQuerySpace(space));
+        }
+    }
+
+    /** Advances the space's timestamp, because recreating its entry would cost a second miss. */
+    @Override
+    public void offerEviction(Bytes space) {
+        if (!writer().isPending(space)) {
+            var unused = writer().offer(
+                            space,
+                            new Command.Write(
+                                    cacheId(),
+                                    space,
+                                    Condition.PRESENT,
+                                    new Mutation.Put(Bytes.EMPTY, Expiry.BY_RULE)));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.statement;
 
 import io.concordcache.hibernate.access.DomainAccess;
+import io.concordcache.hibernate.access.EntityAccess;
 import io.concordcache.hibernate.access.RoleInvalidator;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.Mutation;
@@ -57,11 +58,26 @@ final class OwnEntryLocker {
         if (!(session instanceof EventSource) && mutation.type() != MutationType.INSERT) {
             DomainAccess.of(session.getFactory(), role).lock(session, key.get());
         }
+        if (entity.isVersioned() && mutation.type() != MutationType.INSERT) {
+            recordVersion(write, entity, instance, key.get());
+        }
         if (mutation.type() == MutationType.UPDATE
                 && context.mapping().entity(entity.getEntityName()).layout().isSoftDeletable()) {
             discardFillIfDeleted(write, instance, key.get());
         }
         return true;
+    }
+
+    /** Hibernate reports the new version only with state to cache. A stateful session assigns it after the statement. */
+    private static void recordVersion(WriteContext write, EntityPersister entity, Object instance, RegionKey key) {
+        MutationType type = write.mutation().type();
+        EntityAccess access = (EntityAccess) DomainAccess.of(write.session().getFactory(), write.writer());
+        Runnable recording = () -> access.recordVersion(write.session(), key, entity.getVersion(instance), type);
+        if (type == MutationType.UPDATE && write.locks().isDeferred()) {
+            write.locks().rows().postpone(recording);
+        } else {
+            recording.run();
+        }
     }
 
     /** An update also succeeds for a row that another transaction has soft-deleted. */

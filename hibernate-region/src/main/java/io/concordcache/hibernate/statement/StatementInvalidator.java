@@ -69,6 +69,7 @@ public final class StatementInvalidator implements StatementListener {
     }
 
     private Runnable beforeBulkStatement(SharedSessionContractImplementor session, JdbcOperationQuery statement) {
+        TransactionSync.of(session).connection().beforeBulkStatement(statement.getSqlString());
         return TransactionSync.of(session).locks().lockForStatement(() -> {
             Set<String> spaces = BulkStatements.writtenSpaces(statement);
             SessionLocks locks = TransactionSync.of(session).locks();
@@ -99,15 +100,14 @@ public final class StatementInvalidator implements StatementListener {
     private Runnable beforeQuery(ExecutionContext execution, JdbcOperationQuery query) {
         context.database().beforeRead(query.getAffectedTableNames(), execution.getSession());
         TransactionSync transaction = TransactionSync.of(execution.getSession());
-        return inOrder(
-                transaction.origin().beginQuery(query.getSqlString(), GeneratedSelect.shapeOf(query, execution)),
-                transaction.reads().beginQuery(query));
-    }
-
-    private static Runnable inOrder(Runnable first, Runnable second) {
+        Runnable endOrigin =
+                transaction.origin().beginQuery(query.getSqlString(), GeneratedSelect.shapeOf(query, execution));
+        Runnable endReads = transaction.reads().beginQuery(query);
+        transaction.connection().setQueryDue(true);
         return () -> {
-            first.run();
-            second.run();
+            endOrigin.run();
+            endReads.run();
+            transaction.connection().setQueryDue(transaction.reads().query() != null);
         };
     }
 

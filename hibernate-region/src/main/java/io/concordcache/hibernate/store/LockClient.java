@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.hibernate.cache.CacheException;
@@ -123,35 +124,54 @@ public final class LockClient {
      * Releases a soft lock and caches the written values, except those too large for the store. Waits up to the
      * operation timeout, then retries in the background until the lock expires.
      *
+     * @param versions the lowest row version that the store should accept from a load
      * @param roles are cleared if the store has lost the lock, because others may then have cached the old state
      */
-    public void unlock(LockId id, List<WrittenValue> written, List<Slot> marks, Set<RoleHandle> roles) {
+    public void unlock(
+            LockId id, List<WrittenValue> written, Map<Slot, Long> versions, List<Slot> marks, Set<RoleHandle> roles) {
         List<WrittenValue> largestFirst = new ArrayList<>(written);
         largestFirst.sort(Comparator.comparingInt(WrittenValue::size).reversed());
+        long floorMillis = Math.max(
+                settings.lockTimeout().toMillis(),
+                settings.visibility().replicaLag().toMillis());
+        List<Command.VersionFloor> floors = new ArrayList<>();
+        versions.forEach((slot, version) -> floors.add(new Command.VersionFloor(slot, version, floorMillis)));
         long began = System.nanoTime();
         try {
-            while (!tryUnlock(id, largestFirst, marks, roles)) {
-                largestFirst.remove(0);
+            while (!tryUnlock(id, largestFirst, floors, marks, roles)) {
+                if (largestFirst.isEmpty()) {
+                    floors.clear();
+                } else {
+                    largestFirst.remove(0);
+                }
             }
         } catch (StoreException e) {
             LOG.warn(
                     "Releasing a soft lock failed; retrying, and reading the locked entries from the database meanwhile: {}",
                     e.getMessage());
-            release(new Command.SoftUnlock(id, List.of(), marks), deadline(), roles);
+            release(new Command.SoftUnlock(id, List.of(), marks, List.copyOf(floors)), deadline(), roles);
         }
         roles.stream().map(RoleHandle::region).distinct().forEach(region -> region.recordWaitSince(began));
     }
 
-    /** Returns false if the caller should retry without the first value. */
-    private boolean tryUnlock(LockId id, List<WrittenValue> written, List<Slot> marks, Set<RoleHandle> roles) {
+    /** Returns false if the caller should retry without the first value or, if there is none, without the floors. */
+    private boolean tryUnlock(
+            LockId id,
+            List<WrittenValue> written,
+            List<Command.VersionFloor> floors,
+            List<Slot> marks,
+            Set<RoleHandle> roles) {
         try {
             Outcome outcome = store.execute(new Command.SoftUnlock(
-                    id, written.stream().map(WrittenValue::fill).toList(), marks));
+                    id, written.stream().map(WrittenValue::fill).toList(), marks, List.copyOf(floors)));
             if (outcome.status() != Outcome.Status.HELD) {
                 repairs.clear.accept(roles);
             }
             return true;
         } catch (RequestRejectedException e) {
+            if (written.isEmpty() && !floors.isEmpty()) {
+                return false;
+            }
             if (written.isEmpty() || !(StoreFailures.isTooLarge(e) || StoreFailures.isFull(e))) {
                 throw e;
             }

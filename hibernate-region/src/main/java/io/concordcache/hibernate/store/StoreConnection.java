@@ -72,6 +72,7 @@ public final class StoreConnection implements AutoCloseable {
     private final AtomicBoolean isRetryDue = new AtomicBoolean();
     private final RetryTimer timer = new RetryTimer();
     private final LoadQueue loads = new LoadQueue(timer, this::submit);
+    private final RecentLoads recentLoads = new RecentLoads();
     private final RoleClearer clearer;
     private final RegionRecovery recovery;
     private final CacheStore.Subscription outages;
@@ -305,6 +306,10 @@ public final class StoreConnection implements AutoCloseable {
         return settings.onUnavailable() == LockFailurePolicy.FAIL && clearer.hasPrefixLocks();
     }
 
+    public RecentLoads recentLoads() {
+        return recentLoads;
+    }
+
     public LoadQueue loads() {
         return loads;
     }
@@ -323,6 +328,10 @@ public final class StoreConnection implements AutoCloseable {
             var unused = results.get(i).whenComplete((outcomes, failure) -> {
                 onOfferCompleted(load.region(), failure);
                 if (failure == null) {
+                    if (outcomes.get(0).status() == Outcome.Status.HELD) {
+                        recentLoads.add(
+                                outcomes.get(0).afterVersion(), load.command().began());
+                    }
                     load.outcomes().complete(outcomes);
                 } else {
                     load.outcomes().completeExceptionally(failure);

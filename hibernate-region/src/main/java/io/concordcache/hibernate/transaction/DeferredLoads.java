@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.transaction;
 
+import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.raft.core.Bytes;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
@@ -30,9 +31,7 @@ final class DeferredLoads implements Synchronization {
     /** Returns whether JTA has a transaction, in which the connection is enlisted even if the session has not joined it. */
     static boolean mayBeInUnjoinedTransaction(SharedSessionContractImplementor session) {
         try {
-            return session.getTransactionCoordinator()
-                            .getTransactionCoordinatorBuilder()
-                            .isJta()
+            return SessionInternals.usesJta(session)
                     && session.getFactory()
                                     .getServiceRegistry()
                                     .requireService(JtaPlatform.class)

@@ -4,6 +4,7 @@ import io.concordcache.hibernate.store.LockClient;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Slot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +21,9 @@ final class LockedEntries {
 
     /** The state of entities that the transaction inserted, then refreshed, and has not changed since. */
     private final Map<LockTarget, Bytes> refreshed = new HashMap<>();
+
+    /** The lowest row version that a load can show after the commit. */
+    private final Map<LockTarget, Long> versions = new HashMap<>();
 
     /** The roles whose rows may differ from the state that Hibernate reports as written. */
     private final Set<RoleHandle> withoutFills = new HashSet<>();
@@ -61,6 +65,10 @@ final class LockedEntries {
         }
     }
 
+    void recordVersion(LockTarget place, long rowVersion) {
+        versions.put(place, rowVersion);
+    }
+
     void discardFills(RoleHandle role) {
         withoutFills.add(role);
     }
@@ -82,9 +90,21 @@ final class LockedEntries {
         return written;
     }
 
+    Map<Slot, Long> writtenVersions() {
+        Map<Slot, Long> written = new LinkedHashMap<>();
+        fills.keySet().stream().skip(discarded).forEach(place -> {
+            Long version = versions.get(place);
+            if (version != null && place.region().isOpen()) {
+                written.put(place.region().slot(place.key()), version);
+            }
+        });
+        return written;
+    }
+
     void clear() {
         fills.clear();
         refreshed.clear();
+        versions.clear();
         withoutFills.clear();
         discarded = 0;
     }

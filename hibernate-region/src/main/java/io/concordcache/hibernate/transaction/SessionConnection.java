@@ -4,25 +4,119 @@ import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.compat.SessionInternals;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.jspecify.annotations.Nullable;
 
 /** What has happened on a session's JDBC connection in the current transaction. Confined to the session's thread. */
 public final class SessionConnection {
+    private static final Pattern SAVEPOINT = Pattern.compile("(?i)(?:savepoint|save|rollback)\\b");
+
     private final SharedSessionContractImplementor session;
+    private final ReadView view;
     private final Runnable onExposure;
     private boolean isExposed;
     private long exposures;
+    private boolean isQueryDue;
+    private boolean observesReleases;
+    private boolean hasImplicitWrites;
+    private @Nullable Map<Class<?>, Object> attachments;
 
     /** @param onExposure runs each time that the application takes the connection */
-    SessionConnection(SharedSessionContractImplementor session, Runnable onExposure) {
+    SessionConnection(SharedSessionContractImplementor session, ReadView view, Runnable onExposure) {
+        this.view = view;
         this.session = session;
         this.onExposure = onExposure;
     }
 
-    public void onUse(Connection connection, ConnectionObserver.User user) {
-        if (user == ConnectionObserver.User.APPLICATION) {
+    public ReadView view() {
+        return view;
+    }
+
+    /** Announces a query, which the query cache may answer without the connection. */
+    public void setQueryDue(boolean isDue) {
+        isQueryDue = isDue;
+    }
+
+    /** Precedes an HQL, criteria or native statement that is no query. */
+    public void beforeBulkStatement(String sql) {
+        String statement = (sql.startsWith("/*") ? sql.substring(sql.indexOf("*/") + 2) : sql).stripLeading();
+        view.isolation().onNativeStatement(statement);
+        if (SAVEPOINT.matcher(statement).lookingAt()) {
             expose();
         }
+    }
+
+    public void onUse(Connection connection, ConnectionObserver.User user) {
+        switch (user) {
+            case SPRING_BEGIN -> view.isolation().onPreparedBySpring();
+            case SPRING_CLEANUP -> {}
+            case APPLICATION -> {
+                beforeStatement(connection);
+                view.onExposure();
+                expose();
+            }
+            case HIBERNATE -> {
+                beforeStatement(connection);
+                if (isQueryDue) {
+                    view.beforeQuery(connection);
+                }
+            }
+        }
+    }
+
+    private void beforeStatement(Connection connection) {
+        if (!view.isImplicit() && !session.isTransactionInProgress() && !isAutoCommit(connection)) {
+            view.beginImplicit();
+            observeReleases();
+        }
+        view.beforeStatement();
+    }
+
+    private static boolean isAutoCommit(Connection connection) {
+        try {
+            return connection.getAutoCommit();
+        } catch (SQLException e) {
+            return false; // the statement will fail too
+        }
+    }
+
+    private void observeReleases() {
+        if (!observesReleases) {
+            observesReleases = true;
+            session.getEventListenerManager().addListener(new SessionEventListener() {
+                @Override
+                public void jdbcConnectionReleaseEnd() {
+                    endImplicit();
+                }
+            });
+        }
+    }
+
+    private void endImplicit() {
+        view.endImplicit();
+        hasImplicitWrites = false;
+    }
+
+    void afterWriteWithoutTransaction() {
+        hasImplicitWrites |= view.isImplicit();
+    }
+
+    /** Returns whether the session has written without a transaction and without auto-commit, so that nothing may ever commit that. */
+    boolean hasImplicitWrites() {
+        return hasImplicitWrites;
+    }
+
+    /** Returns the object of this type that lasts until the transaction completes. */
+    public <T> T attachment(Class<T> type, Supplier<T> initial) {
+        if (attachments == null) {
+            attachments = new HashMap<>();
+        }
+        return type.cast(attachments.computeIfAbsent(type, first -> initial.get()));
     }
 
     private void expose() {
@@ -56,6 +150,9 @@ public final class SessionConnection {
     }
 
     void afterCompletion() {
+        endImplicit();
+        view.isolation().afterCompletion();
+        attachments = null;
         isExposed = false;
     }
 }

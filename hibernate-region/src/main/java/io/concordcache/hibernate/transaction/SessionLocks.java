@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.hibernate.SessionEventListener;
 import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -433,6 +434,17 @@ public final class SessionLocks {
         items.recordRefresh(new LockTarget(role, key), value);
     }
 
+    public void recordVersion(RoleHandle role, Bytes key, long rowVersion) {
+        items.recordVersion(new LockTarget(role, key), rowVersion);
+    }
+
+    /** Returns the keys and query spaces that the transaction has changed so far. */
+    public Map<RegionHandle, List<Bytes>> changedKeys() {
+        return allLocks().keys().stream()
+                .collect(Collectors.groupingBy(
+                        LockTarget::region, Collectors.mapping(LockTarget::key, Collectors.toList())));
+    }
+
     /** Marks the change of a key as finished, and discards any value that the transaction wrote to it earlier. */
     public void release(RoleHandle role, Bytes key) {
         LockTarget place = new LockTarget(role, key);
@@ -473,13 +485,20 @@ public final class SessionLocks {
 
     /** Releases the locks, and caches the written state if the changes were committed. */
     void complete(boolean successful) {
+        if (mode == Mode.PER_CHANGE && purpose == Purpose.WRITE) {
+            connection.get().afterWriteWithoutTransaction();
+        }
         LockId held = lock.heldId();
         if (held != null) {
+            if (!successful || (mode == Mode.PER_CHANGE && connection.get().hasImplicitWrites())) {
+                discardFillsSoFar();
+            }
             roles.asMap().keySet().forEach(items::discardFills);
             store.locks()
                     .unlock(
                             held,
-                            successful ? items.writtenValues() : List.of(),
+                            items.writtenValues(),
+                            store.clearer().hasPrefixLocks() ? items.writtenVersions() : Map.of(),
                             spaces.stream()
                                     .filter(place -> place.region().isOpen())
                                     .map(place -> place.region().slot(place.key()))

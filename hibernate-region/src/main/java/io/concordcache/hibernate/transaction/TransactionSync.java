@@ -2,6 +2,8 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.hibernate.cache.spi.CacheTransactionSynchronization;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
@@ -11,24 +13,29 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 /** Passes the begin and end of a session's transactions to its locks and its reads. Confined to the session's thread. */
 public final class TransactionSync implements CacheTransactionSynchronization {
     private final SharedSessionContractImplementor session;
-    private final StoreConnection store;
+
     private final SharedTransaction.JtaRegistry<SessionLocks> jtaTransactions;
     private final SessionLocks locks;
     private final LoadOrigin origin;
     private final SessionReads reads;
+    private final List<Runnable> rollbackActions = new ArrayList<>();
     private final SessionConnection connection;
     private SharedTransaction<SessionLocks> own;
 
     public TransactionSync(
             SharedSessionContractImplementor session,
             StoreConnection store,
-            SharedTransaction.JtaRegistry<SessionLocks> jtaTransactions) {
+            SharedTransaction.JtaRegistry<SessionLocks> jtaTransactions,
+            DatabaseTraits database) {
         this.session = session;
-        this.store = store;
+
         this.jtaTransactions = jtaTransactions;
         own = new SharedTransaction<>(store.now());
         locks = new SessionLocks(session, store, this::shared, this::connection);
-        connection = new SessionConnection(session, () -> own.writers().forEach(SessionLocks::discardFillsSoFar));
+        connection = new SessionConnection(
+                session,
+                new ReadView(session, store, database),
+                () -> own.writers().forEach(SessionLocks::discardFillsSoFar));
         origin = new LoadOrigin(session);
         reads = new SessionReads(session, store.loads(), locks::ownsTransaction, this::connection);
     }
@@ -55,20 +62,33 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         return owner().connection;
     }
 
+    public ReadView view() {
+        return connection().view();
+    }
+
+    /** Runs an action if the current transaction is rolled back. Does nothing unless locks are deferred to the commit. */
+    public void onRollback(Runnable action) {
+        if (locks.isDeferred()) {
+            rollbackActions.add(action);
+        }
+    }
+
     /** Returns whether a load may show changes of this transaction, by a trigger or by JDBC. */
     public boolean mayReadOwnChanges() {
-        return locks.hasPending() || connection().isExposed();
+        return locks.hasPending() || connection().isExposed() || connection().hasImplicitWrites();
     }
 
     /** Sends a loaded value when the transaction has committed, or without one at once. Returns false if it was dropped. */
     public boolean sendAfterCommit(Bytes value, BooleanSupplier send) {
         boolean followsFlush = locks.hasPending();
-        return reads.sendAfterCommit(value, () -> !(followsFlush && connection().isExposed()) && send.getAsBoolean());
+        return !connection().hasImplicitWrites()
+                && reads.sendAfterCommit(
+                        value, () -> !(followsFlush && connection().isExposed()) && send.getAsBoolean());
     }
 
     @Override
     public long getCachingTimestamp() {
-        return shared().startTimestamp();
+        return view().loadTimestamp(shared().startTimestamp());
     }
 
     /**
@@ -96,7 +116,8 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     public void transactionJoined() {
         reads.reset();
         locks.onJoin();
-        own = jtaTransactions.join(session, store::now);
+        own = jtaTransactions.join(session, connection.view()::startTimestamp);
+        connection.view().onJoin(own.startTimestamp());
     }
 
     @Override
@@ -109,6 +130,10 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     public void transactionCompleted(boolean successful) {
         locks.complete(successful);
         reads.afterCompletion(successful);
+        if (!successful) {
+            rollbackActions.forEach(Runnable::run);
+        }
+        rollbackActions.clear();
         locks.onLeave();
         connection.afterCompletion();
         reads.reset();

@@ -73,8 +73,9 @@ class PostgresqlDifferentialTest extends DifferentialContract {
                     "create user reader; grant select on Forum to reader; insert into Forum (id, amount) values (1, 1)");
             assertThat(find(first)).isNotNull();
             assertThat(find(other)).isNull();
-            try (SessionFactory sameDatabase =
-                    open(store, url.replace(server.address(), server.address() + ":5432").replace("user=app", "user=reader"))) {
+            try (SessionFactory sameDatabase = open(
+                    store,
+                    url.replace(server.address(), server.address() + ":5432").replace("user=app", "user=reader"))) {
                 assertThat(selects(
                                 sameDatabase,
                                 () -> assertThat(find(sameDatabase)).isNotNull()))

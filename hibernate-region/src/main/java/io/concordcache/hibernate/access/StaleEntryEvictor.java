@@ -1,0 +1,95 @@
+package io.concordcache.hibernate.access;
+
+import io.concordcache.hibernate.codec.KeyCodec;
+import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.TimestampsRegionImpl;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.log.Log;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.hibernate.StaleObjectStateException;
+import org.hibernate.StaleStateException;
+import org.hibernate.cache.spi.access.EntityDataAccess;
+import org.hibernate.dialect.lock.OptimisticEntityLockException;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Evicts a row and the queries on its tables after an optimistic lock failure. If the cause is a change outside Hibernate, each retry
+ * would otherwise fail in the same way. Confined to the session's thread.
+ */
+public final class StaleEntryEvictor {
+    private static final Logger LOG = Log.of(StaleEntryEvictor.class);
+    private static final int MAX_CAUSES = 8;
+
+    private final SharedSessionContractImplementor session;
+
+    /** Hibernate reports a failure again at each level that wraps it. */
+    private @Nullable Throwable handled;
+
+    public StaleEntryEvictor(SharedSessionContractImplementor session) {
+        this.session = session;
+    }
+
+    /** Receives any exception of the session. Never throws, which would hide it. */
+    public void onFailure(Throwable failure) {
+        Throwable stale = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .filter(each -> each instanceof StaleStateException || each instanceof OptimisticEntityLockException)
+                .findFirst()
+                .orElse(null);
+        if (stale != null && !stale.equals(handled)) {
+            handled = stale;
+            try {
+                evictCauseOf(stale);
+            } catch (RuntimeException e) {
+                LOG.warn(
+                        "After an optimistic lock failure, the cached state could not be evicted; a retry may fail too",
+                        e);
+            }
+        }
+    }
+
+    private void evictCauseOf(Throwable failure) {
+        MappingMetamodelImplementor model = session.getFactory().getMappingMetamodel();
+        if (failure instanceof StaleObjectStateException named
+                && named.getIdentifier() != null
+                && model.findEntityDescriptor(named.getEntityName()) != null) {
+            evict(model.getEntityDescriptor(named.getEntityName()), named.getIdentifier());
+        } else if (failure instanceof OptimisticEntityLockException locking) {
+            EntityPersister entity =
+                    model.getEntityDescriptor(locking.getEntity().getClass());
+            evict(entity, entity.getIdentifier(locking.getEntity(), session));
+        } else { // a batch may not name its row
+            TransactionSync.of(session)
+                    .locks()
+                    .changedKeys()
+                    .forEach((region, keys) -> ((BaseRegion) region).evictStale(keys));
+        }
+    }
+
+    private void evict(EntityPersister entity, Object id) {
+        evictQueries(session, entity);
+        EntityDataAccess access = entity.getCacheAccessStrategy();
+        if (access != null
+                && access.getRegion() instanceof BaseRegion region
+                && access.generateCacheKey(id, entity, session.getFactory(), session.getTenantIdentifier())
+                        instanceof RegionKey key) {
+            region.evictStale(List.of(key.bytes()));
+        }
+    }
+
+    /** Query results hold copies of entities. Does not wait. */
+    static void evictQueries(SharedSessionContractImplementor session, EntityPersister entity) {
+        if (session.getFactory().getCache().getTimestampsCache().getRegion() instanceof TimestampsRegionImpl timestamps
+                && timestamps.isUsable()) {
+            Arrays.stream(entity.getQuerySpaces()).map(KeyCodec::ofQuerySpace).forEach(timestamps::offerEviction);
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.concordcache.hibernate.transaction;
+
+import io.concordcache.hibernate.compat.ConnectionObserver;
+import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.config.DatabaseSettings;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.hibernate.dialect.Dialect;
+import org.hibernate.dialect.PostgreSQLDialect;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the isolation level of a session's transaction. It asks the connection only if the application may have changed it. Confined to the session's thread. */
+final class SessionIsolation {
+    private static final Pattern SET_LEVEL = Pattern.compile(
+            "(?is)\\bset\\b.{0,60}isolation\\b.{0,20}?(uncommitted|committed|repeatable|snapshot|serializable)");
+
+    /** For each transaction. Its level is set at its start, whereas JDBC calls and hits may alternate throughout. */
+    private static final int MAX_ASKED = 2;
+
+    private final SharedSessionContractImplementor session;
+    private final DatabaseTraits database;
+    private @Nullable IsolationRule rule;
+    private @Nullable Integer setBySql;
+    private boolean isPreparedBySpring;
+    private boolean mustAsk;
+    private int asked;
+
+    SessionIsolation(SharedSessionContractImplementor session, DatabaseTraits database) {
+        this.session = session;
+        this.database = database;
+    }
+
+    void onPreparedBySpring() {
+        isPreparedBySpring = true;
+    }
+
+    /** Notes that the application has taken the connection before the first query. */
+    void onExposure() {
+        mustAsk = true;
+        if (asked < MAX_ASKED) {
+            rule = null;
+        }
+    }
+
+    void onNativeStatement(String sql) {
+        Matcher matcher = SET_LEVEL.matcher(sql);
+        if (matcher.lookingAt()) {
+            rule = null;
+            mustAsk = true;
+            setBySql = switch (matcher.group(1).toLowerCase(Locale.ROOT)) {
+                case "uncommitted" -> Connection.TRANSACTION_READ_UNCOMMITTED;
+                case "committed" -> Connection.TRANSACTION_READ_COMMITTED;
+                case "serializable" -> Connection.TRANSACTION_SERIALIZABLE;
+                default -> Connection.TRANSACTION_REPEATABLE_READ;
+            };
+        }
+    }
+
+    IsolationRule rule() {
+        if (rule == null) {
+            rule = isIgnored() ? IsolationRule.LATEST_COMMIT : ruleOf(level());
+        }
+        return rule;
+    }
+
+    /** Costs no round trip on PostgreSQL, which has no such level. */
+    boolean readsUncommitted() {
+        return !((mustAsk || ConnectionObserver.isProvided(session)) && dialect() instanceof PostgreSQLDialect)
+                && rule() == IsolationRule.DIRTY_READS;
+    }
+
+    private boolean isIgnored() {
+        return database.settings().isolation() == DatabaseSettings.Handling.IGNORE;
+    }
+
+    private Dialect dialect() {
+        return session.getJdbcServices().getDialect();
+    }
+
+    private IsolationRule ruleOf(@Nullable Integer level) {
+        return level == null ? IsolationRule.SNAPSHOT : IsolationRule.of(level, dialect());
+    }
+
+    private @Nullable Integer level() {
+        if (setBySql != null) {
+            return setBySql;
+        }
+        Integer declared = isPreparedBySpring || SessionInternals.usesJta(session)
+                ? database.spring().level()
+                : null;
+        if (declared != null) {
+            return declared;
+        }
+        // Spring prepares a connection for one of two reasons. Without either, another of its transactions is the
+        // current one.
+        boolean isHidden = isPreparedBySpring && !database.spring().isReadOnly();
+        return isHidden || mustAsk || ConnectionObserver.isProvided(session)
+                ? ask()
+                : database.defaultIsolation().get();
+    }
+
+    private @Nullable Integer ask() {
+        if (!session.getJdbcCoordinator().getLogicalConnection().isPhysicallyConnected()) {
+            return database.defaultIsolation().get();
+        }
+        asked++;
+        try {
+            return ConnectionObserver.connectionOf(session).getTransactionIsolation();
+        } catch (SQLException e) {
+            return null;
+        }
+    }
+
+    /** Tells without a round trip. */
+    boolean mayHaveSnapshot() {
+        return mustAsk || ruleOf(database.defaultIsolation().get()).hasSnapshot();
+    }
+
+    void onJoin() {
+        rule = null;
+        asked = 0;
+    }
+
+    /** A level that the application has set may stay with the connection. */
+    void afterCompletion() {
+        mustAsk = mustAsk && rule != ruleOf(database.defaultIsolation().get());
+        isPreparedBySpring = false;
+        setBySql = null;
+        onJoin();
+    }
+}

@@ -1,0 +1,208 @@
+package io.concordcache.hibernate.isolation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.hibernate.Databases;
+import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.QuietHibernate;
+import jakarta.persistence.Cacheable;
+import jakarta.persistence.Column;
+import jakarta.persistence.Entity;
+import jakarta.persistence.FetchType;
+import jakarta.persistence.Id;
+import jakarta.persistence.ManyToOne;
+import jakarta.persistence.OneToMany;
+import jakarta.persistence.Version;
+import java.io.IOException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.hibernate.Session;
+import org.hibernate.SessionFactory;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
+import org.hibernate.annotations.Immutable;
+import org.hibernate.query.MutationQuery;
+import org.hibernate.query.SynchronizeableQuery;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Two application nodes on one database, with two accounts of 100, and a customer with an address. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(QuietHibernate.class)
+abstract class BankFixture {
+    @Entity(name = "Account")
+    static class Account {
+        @Id
+        long id;
+
+        int balance;
+
+        @ManyToOne(fetch = FetchType.LAZY)
+        Customer customer;
+    }
+
+    @Entity(name = "Customer")
+    static class Customer {
+        @Id
+        long id;
+
+        @Version
+        int version;
+
+        String name;
+        /** Keeps a commit from caching the entity. */
+        @Column(updatable = false)
+        String origin;
+
+        @ManyToOne(fetch = FetchType.LAZY)
+        Address address;
+
+        @OneToMany(mappedBy = "customer")
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        List<Account> accounts;
+    }
+
+    @Entity(name = "Address")
+    @Cacheable(false)
+    static class Address {
+        @Id
+        long id;
+
+        String city;
+
+        String getCity() {
+            return city;
+        }
+    }
+
+    @Entity(name = "Note")
+    static class Note {
+        @Id
+        long id;
+
+        @Version
+        int version;
+
+        String text;
+    }
+
+    @Entity(name = "Currency")
+    @Immutable
+    static class Currency {
+        @Id
+        long id;
+    }
+
+    private Deployment deployment;
+    String url;
+    SessionFactory node;
+    SessionFactory other;
+
+    Deployment.Layout layout() {
+        return Deployment.Layout.SINGLE_NODE;
+    }
+
+    String createDatabase() {
+        return "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+    }
+
+    @BeforeAll
+    void deploy() throws Exception {
+        deployment = new Deployment(layout());
+    }
+
+    @AfterAll
+    void undeploy() throws IOException {
+        deployment.close();
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+        other.close();
+    }
+
+    void open(Map<String, ?> extra) {
+        url = createDatabase();
+        Map<String, Object> settings = new HashMap<>(
+                Map.of("hibernate.connection.url", url, "jakarta.persistence.sharedCache.mode", "DISABLE_SELECTIVE"));
+        settings.putAll(extra);
+        List<SessionFactory> nodes =
+                deployment.open(settings, Account.class, Customer.class, Address.class, Note.class, Currency.class);
+        node = nodes.get(0);
+        other = nodes.get(1);
+        sql(
+                "insert into Address(id, city) values (1, 'Oslo')",
+                "insert into Customer(id, version, name, address_id) values (1, 0, 'Ada', 1)",
+                "insert into Account(id, balance, customer_id) values (1, 100, 1), (2, 100, 1)",
+                "insert into Note(id, version, text) values (1, 0, 'old')",
+                "insert into Currency(id) values (1)");
+    }
+
+    void openWarm(Map<String, ?> extra) {
+        open(extra);
+        warm(node);
+    }
+
+    /** Waits until all that is cacheable is cached. */
+    static void warm(SessionFactory factory) {
+        await().pollDelay(Duration.ZERO).until(() -> {
+            factory.inTransaction(BankFixture::readAll);
+            return factory.getCache().contains(Currency.class, 1L);
+        });
+    }
+
+    static void readAll(Session session) {
+        assertThat(session.find(Customer.class, 1L).accounts).isNotEmpty();
+        total(session);
+        session.find(Note.class, 1L);
+        session.find(Currency.class, 1L);
+    }
+
+    static long total(Session session) {
+        return session.createSelectionQuery("select sum(balance) from Account", Long.class)
+                .setCacheable(true)
+                .getSingleResult();
+    }
+
+    static int balance(Session session, long id) {
+        return session.find(Account.class, id).balance;
+    }
+
+    static String text(SessionFactory factory) {
+        return factory.fromTransaction(session -> session.find(Note.class, 1L).text);
+    }
+
+    long selects(Consumer<Session> work) {
+        return Databases.selects(node, () -> node.inTransaction(work::accept));
+    }
+
+    void sql(String... statements) {
+        DatabaseServer.execute(url, statements);
+    }
+
+    static void jdbc(Session session, String sql) {
+        session.doWork(connection -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(sql);
+            }
+        });
+    }
+
+    /** Declares a query space, because Hibernate would otherwise clear all regions. */
+    static void nativeStatement(Session session, String sql) {
+        MutationQuery query = session.createNativeMutationQuery(sql);
+        ((SynchronizeableQuery) query).addSynchronizedQuerySpace("none");
+        query.executeUpdate();
+    }
+}

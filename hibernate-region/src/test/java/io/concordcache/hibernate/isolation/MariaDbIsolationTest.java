@@ -1,0 +1,21 @@
+package io.concordcache.hibernate.isolation;
+
+import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.stress.Database;
+
+class MariaDbIsolationTest extends ServerIsolationContract {
+    @Override
+    Database database() {
+        return Database.MARIADB;
+    }
+
+    @Override
+    Deployment.Layout layout() {
+        return Deployment.Layout.CLIENTS;
+    }
+
+    @Override
+    int selectsOfAWarmSnapshot() {
+        return 0;
+    }
+}

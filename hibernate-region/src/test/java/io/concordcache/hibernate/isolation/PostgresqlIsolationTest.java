@@ -1,0 +1,74 @@
+package io.concordcache.hibernate.isolation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.concordcache.hibernate.compat.ConnectionObserver;
+import io.concordcache.hibernate.stress.Database;
+import java.sql.Connection;
+import java.util.Map;
+import org.hibernate.Session;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PostgresqlIsolationTest extends ServerIsolationContract {
+    @Override
+    Database database() {
+        return Database.POSTGRESQL;
+    }
+
+    @Test
+    void theFirstReadFixesTheSnapshot() {
+        openWarm(Map.of(LEVEL, snapshotLevel()));
+        node.inTransaction(session -> {
+            int first = balance(session, 1);
+            transfer();
+            assertThat(first + balance(session, 2)).isEqualTo(200);
+        });
+    }
+
+    /** The other transaction changes the same account, which would lose its update, or the other, which would be a write skew. */
+    @ParameterizedTest
+    @CsvSource({"respect, 1", "respect, 2", "ignore, 1"})
+    void aSerializableConflictIsReportedUnlessTheLevelIsIgnored(String handling, long changedByOther) {
+        openWarm(Map.of(LEVEL, Connection.TRANSACTION_SERIALIZABLE, HANDLING, handling));
+        Throwable failure = catchThrowable(() -> node.inTransaction(session -> {
+            withdrawAll(session, 1);
+            other.inTransaction(second -> withdrawAll(second, changedByOther));
+        }));
+
+        if (handling.equals("ignore")) {
+            assertThat(failure).isNull();
+        } else {
+            assertThat(failure).rootCause().hasFieldOrPropertyWithValue("SQLState", "40001");
+        }
+    }
+
+    private static void withdrawAll(Session session, long from) {
+        session.find(Account.class, from).balance -= balance(session, 1) + balance(session, 2);
+    }
+
+    /** Hibernate does not mark the transaction for rollback after a timeout, or after an error that the application catches. */
+    @Test
+    void anAbortedTransactionIsNotCached() {
+        openWarm(Map.of());
+        node.inTransaction(session -> {
+            session.find(Note.class, 1L).text = "undone";
+            session.flush();
+            assertThatThrownBy(() -> jdbc(session, "select 1 / 0")).hasMessageContaining("zero");
+        });
+        assertThat(text(other)).isEqualTo("old");
+
+        node.inTransaction(session -> {
+            session.find(Note.class, 1L).text = "undone";
+            session.flush();
+            Connection unobserved = ConnectionObserver.connectionOf((SharedSessionContractImplementor) session);
+            assertThatThrownBy(() -> unobserved.createStatement().execute("select 1 / 0"))
+                    .hasMessageContaining("zero");
+        });
+        assertThat(text(other)).isEqualTo("old");
+    }
+}
