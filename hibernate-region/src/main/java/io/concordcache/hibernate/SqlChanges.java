@@ -51,7 +51,7 @@ public final class SqlChanges {
         poller.awaitVisible();
     }
 
-    /** Returns the SQL script that installs or updates the triggers, their tables and functions. It can be run repeatedly. Does not block. */
+    /** Returns the SQL script that installs or updates the triggers, their tables and functions. It can be run repeatedly, and commits after each table. Does not block. */
     public String installScript() {
         return poller.installScript();
     }

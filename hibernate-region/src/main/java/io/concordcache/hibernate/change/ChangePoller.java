@@ -1,28 +1,36 @@
 package io.concordcache.hibernate.change;
 
-import io.concordcache.hibernate.database.Connections;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.WatchedTable;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.store.ChangeReplay;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.cache.CacheException;
@@ -32,6 +40,8 @@ import org.slf4j.Logger;
 /**
  * Polls the change table and the state of the triggers, invalidates what has changed, and then opens the {@link FreshnessGate}. Every node does so, without
  * coordination. It holds no connection while it waits for the store. Thread-safe.
+ *
+ * <p>While a poll waits for a busy pool, further ones queue behind it, so that connections still arrive at intervals within the bound.
  */
 public final class ChangePoller implements AutoCloseable {
     private static final Logger LOG = Log.of(ChangePoller.class);
@@ -40,7 +50,11 @@ public final class ChangePoller implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
+    private static final int MAX_EXTRA_POLLS = 8;
     private static final String PERMISSION_DENIED = "42501";
+
+    /** What a poll has found in the database. */
+    private record Reading(long beganNanos, PostgresqlChangeTable.Pending pending, Installation installation) {}
 
     private final RegionContext context;
     private final StoreConnection store;
@@ -52,6 +66,22 @@ public final class ChangePoller implements AutoCloseable {
     private final ChangeTranslator translator;
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-hibernate-changes"));
+    private final ScheduledThreadPoolExecutor watchdog =
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-hibernate-changes-lag"));
+    private final ThreadPoolExecutor extraPolls = new ThreadPoolExecutor(0, MAX_EXTRA_POLLS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(),
+            DaemonThreads.named("concord-hibernate-changes-extra"), new ThreadPoolExecutor.DiscardPolicy());
+    private final PollConnections connections;
+    private final LagMonitor lag;
+    private final AtomicInteger storeCalls = new AtomicInteger();
+    private final RateLimitedLogger failureLimit = new RateLimitedLogger(LOG, 3, Duration.ofMinutes(1));
+    private final AtomicBoolean isFailureLogged = new AtomicBoolean();
+
+    /** Is invalidated, but the cursor has not passed it yet. */
+    private final AtomicReference<@Nullable Reading> unsaved = new AtomicReference<>();
+
+    /** Is held from a poll's first statement until its changes are invalidated. */
+    private final ReentrantLock polling = new ReentrantLock();
+
     private final AtomicBoolean isInstallDue = new AtomicBoolean();
 
     private volatile @Nullable Installation installation;
@@ -59,10 +89,10 @@ public final class ChangePoller implements AutoCloseable {
     private volatile long polledAtNanos = System.nanoTime();
     private volatile long backlog;
     private volatile Duration largestBound;
+    private volatile long nextPurgeNanos = System.nanoTime();
 
-    // Confined to the timer's thread.
-    private String inspectedSnapshot = "";
-    private long nextPurgeNanos = System.nanoTime();
+    /** Guarded by {@link #polling}. */
+    private @Nullable Reading lastReading;
 
     public ChangePoller(RegionContext context, List<WatchedTable> tables) {
         this.context = context;
@@ -75,6 +105,8 @@ public final class ChangePoller implements AutoCloseable {
         catalog = new PostgresqlCatalog(ddl, tables);
         changeTable = new PostgresqlChangeTable(ddl);
         translator = new ChangeTranslator(context, tables);
+        connections = new PollConnections(context.sessionFactory());
+        lag = new LagMonitor(maxStaleness, POLLS_PER_BOUND);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
@@ -89,6 +121,35 @@ public final class ChangePoller implements AutoCloseable {
             var unused = pollNow(START_TIMEOUT);
         }
         timer.execute(this::pollRepeatedly);
+        var unused = watchdog.scheduleWithFixedDelay(this::checkProgress, intervalNanos(), intervalNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private long intervalNanos() {
+        return maxStaleness.toNanos() / POLLS_PER_BOUND;
+    }
+
+    private void checkProgress() {
+        Installation known = installation;
+        if (known != null && !known.hasSharedObjects()) {
+            return; // logged with its remedy
+        }
+        lag.sample(activity(), lagMillis());
+        if (failure == null && connections.isWaiting() && connections.nanosSinceLastRequest() > intervalNanos() * 3 / 2) {
+            extraPolls.execute(() -> {
+                var unused = poll();
+            });
+        }
+    }
+
+    private LagMonitor.Activity activity() {
+        if (storeCalls.get() > 0) {
+            return LagMonitor.Activity.STORE;
+        } else if (connections.isWorking()) {
+            return backlog > PostgresqlChangeTable.MAX_ROWS ? LagMonitor.Activity.BACKLOG : LagMonitor.Activity.QUERY;
+        } else if (connections.isWaiting()) {
+            return LagMonitor.Activity.CONNECTION;
+        }
+        return failure == null ? LagMonitor.Activity.IDLE : LagMonitor.Activity.RETRY;
     }
 
     /** Installs what is missing or outdated, and waits for that. */
@@ -102,8 +163,8 @@ public final class ChangePoller implements AutoCloseable {
         long requested = System.nanoTime();
         return succeeds(
                 timer.submit(() -> {
-                    if (polledAtNanos - requested < 0) {
-                        poll();
+                    while ((polledAtNanos - requested < 0 || isInstallDue.get()) && !poll()) {
+                        TimeUnit.NANOSECONDS.sleep(intervalNanos() / POLLS_PER_BOUND);
                     }
                     return failure == null && unwatchedTables() == 0;
                 }),
@@ -127,7 +188,7 @@ public final class ChangePoller implements AutoCloseable {
         long began = System.nanoTime();
         boolean isPolled = pollNow(maxStaleness);
         long deadline = began + largestBound.toNanos();
-        FutureTask<Boolean> others = new FutureTask<>(() -> inDatabase(connection -> {
+        FutureTask<Boolean> others = new FutureTask<>(() -> Statements.run(context.sessionFactory(), connection -> {
             changeTable.awaitCursors(connection);
             return true;
         }));
@@ -142,7 +203,7 @@ public final class ChangePoller implements AutoCloseable {
 
     private void pollRepeatedly() {
         try {
-            poll();
+            var unused = poll();
         } finally {
             if (!timer.isShutdown()) {
                 var unused = timer.schedule(
@@ -153,23 +214,25 @@ public final class ChangePoller implements AutoCloseable {
         }
     }
 
-    private void poll() {
+    /** Returns false if it has yielded to a running poll. */
+    private boolean poll() {
         try {
-            long began = System.nanoTime();
             if (isInstallDue.get()) {
                 repair();
             }
             Installation known = installation;
-            if ((known != null && known.hasSharedObjects() && failure == null)
-                    || inspect().hasSharedObjects()) {
-                applyChanges(began);
+            boolean isInstalled = (known != null && known.hasSharedObjects() && failure == null)
+                    || connections.run(this::inspect).hasSharedObjects();
+            if (isInstalled && !applyChanges()) {
+                return false;
             }
-            if (failure != null) {
+            if (isFailureLogged.getAndSet(false)) {
                 LOG.info("Polling for changes by plain SQL succeeds again");
             }
             failure = null;
         } catch (SQLException | RuntimeException e) {
-            if (failure == null && !timer.isShutdown()) {
+            if (!isFailureLogged.get() && !timer.isShutdown() && failureLimit.tryAcquire()) {
+                isFailureLogged.set(true);
                 LOG.warn(
                         "Polling for changes by plain SQL failed; retrying, and reading the watched tables from the database meanwhile: {}{}",
                         e.toString(),
@@ -180,49 +243,98 @@ public final class ChangePoller implements AutoCloseable {
             }
             failure = e.getClass().getSimpleName() + "; see the log"; // health is not authenticated
         }
+        return true;
     }
 
-    private void applyChanges(long beganNanos) throws SQLException {
-        String cursor = translator.cursorId();
-        PostgresqlChangeTable.Pending pending =
-                inDatabase(connection -> changeTable.read(connection, cursor, maxStaleness));
-        backlog = pending.rows();
+    private boolean applyChanges() throws SQLException {
+        String cursor = inStore(translator::cursorId);
+        try {
+            Optional<Reading> reading = connections.run(connection -> polling.tryLock() ? Optional.of(read(connection, cursor)) : Optional.empty());
+            if (reading.isEmpty()) {
+                return false;
+            }
+            invalidate(reading.get());
+        } finally {
+            if (polling.isHeldByCurrentThread()) {
+                polling.unlock();
+            }
+        }
+        // A poll that is already waiting gets a connection sooner.
+        if ((unsaved.get() != null && !connections.isWaiting()) || isPurgeDue()) {
+            boolean purges = isPurgeDue();
+            if (purges) {
+                nextPurgeNanos = System.nanoTime() + PURGE_INTERVAL_NANOS;
+            }
+            if (connections.run(connection -> {
+                advanceCursor(connection);
+                return purges && changeTable.purge(connection);
+            })) {
+                nextPurgeNanos = System.nanoTime();
+            }
+        }
+        return true;
+    }
+
+    private boolean isPurgeDue() {
+        return System.nanoTime() - nextPurgeNanos >= 0;
+    }
+
+    private Reading read(Connection connection, String cursor) throws SQLException {
+        advanceCursor(connection);
+        long began = System.nanoTime();
+        PostgresqlChangeTable.Pending pending = changeTable.read(connection, cursor, maxStaleness, rows -> backlog = rows);
         largestBound = pending.cursor().largestBound();
+        Reading last = lastReading;
         // After the read, so that it shows any fault that has kept a change out of the pending ones.
-        Installation known = installation;
-        Installation found = known != null && pending.snapshot().equals(inspectedSnapshot) ? known : inspect();
-        inspectedSnapshot = pending.snapshot();
-        List<String> versions = found.versions();
+        Reading reading = new Reading(began, pending,
+                last != null && pending.snapshot().equals(last.pending.snapshot()) && failure == null ? last.installation : inspect(connection));
+        lastReading = reading;
+        return reading;
+    }
+
+    private void invalidate(Reading reading) {
+        PostgresqlChangeTable.Pending pending = reading.pending;
         List<String> applied = pending.cursor().versions();
         List<RowChange> changes = new ArrayList<>(pending.changes());
         for (int i = 0; i < tables.size(); i++) {
-            if (!pending.isComplete() || i >= applied.size() || !applied.get(i).equals(versions.get(i))) {
-                changes.add(RowChange.ofWholeTable(tables.get(i).name()));
+            Installation.TableState state = reading.installation.tables().get(i);
+            if (!pending.isComplete() || i >= applied.size() || !applied.get(i).equals(state.version())
+                    || state.aliases().stream().map(RowChange::ofWholeTable).anyMatch(pending.changes()::contains)) {
+                changes.add(RowChange.ofWholeTable(state.table().name()));
             }
         }
-        ChangeReplay.invalidate(store, translator.translate(changes), ClearCause.PLAIN_SQL);
+        var unused = inStore(() -> {
+            ChangeReplay.invalidate(store, translator.translate(changes), ClearCause.PLAIN_SQL);
+            return true;
+        });
         context.freshness()
                 .recordPoll(
-                        beganNanos,
-                        translator.readersOf(found.unwatched().stream().map(Installation.TableState::table)));
-        polledAtNanos = beganNanos;
+                        reading.beganNanos,
+                        translator.readersOf(reading.installation.unwatched().stream().map(Installation.TableState::table)));
+        polledAtNanos = reading.beganNanos;
         if (!changes.isEmpty() || pending.cursor().needsRenewal()) {
-            var unused = inDatabase(connection -> {
-                changeTable.advance(connection, pending, versions);
-                return true;
-            });
-        }
-        if (beganNanos - nextPurgeNanos >= 0 && !inDatabase(changeTable::purge)) {
-            nextPurgeNanos = beganNanos + PURGE_INTERVAL_NANOS;
+            unsaved.set(reading);
         }
     }
 
-    private <T> T inDatabase(Connections.Work<T> work) throws SQLException {
-        return Statements.run(context.sessionFactory(), work);
+    private void advanceCursor(Connection connection) throws SQLException {
+        Reading reading = unsaved.getAndSet(null);
+        if (reading != null) {
+            changeTable.advance(connection, reading.pending, reading.installation.versions());
+        }
     }
 
-    private Installation inspect() throws SQLException {
-        Installation found = inDatabase(catalog::inspect);
+    private <T> T inStore(Supplier<T> work) {
+        storeCalls.incrementAndGet();
+        try {
+            return work.get();
+        } finally {
+            storeCalls.decrementAndGet();
+        }
+    }
+
+    private Installation inspect(Connection connection) throws SQLException {
+        Installation found = catalog.inspect(connection);
         Installation before = installation;
         String fault = found.fault();
         if (!Objects.equals(fault, before == null ? null : before.fault())) {
@@ -242,7 +354,7 @@ public final class ChangePoller implements AutoCloseable {
     }
 
     private void repair() throws SQLException {
-        var unused = inDatabase(connection -> {
+        var unused = connections.run(connection -> {
             for (String script : catalog.inspect(connection).repairs()) {
                 try {
                     PostgresqlCatalog.apply(connection, script);
@@ -262,12 +374,12 @@ public final class ChangePoller implements AutoCloseable {
         Installation known = installation;
         Stream<String> triggers = known == null
                 ? tables.stream().map(table -> ddl.createTriggers(table, List.of()))
-                : known.tables().stream().map(Installation.TableState::ddl);
+                : known.tables().stream().map(each -> each.ddl().get());
         return ddl.createShared() + triggers.collect(Collectors.joining());
     }
 
     public String removalScript() {
-        return ddl.dropAll();
+        return ddl.dropAll(tables);
     }
 
     /** Returns the time since the last complete poll began, or since startup. */
@@ -296,12 +408,14 @@ public final class ChangePoller implements AutoCloseable {
         String fault = known.fault();
         return fault != null || lagMillis() <= maxStaleness.toMillis()
                 ? fault
-                : "the last poll of the change table is older than max-staleness; check the connection pool and the store";
+                : "the polls of the change table are older than max-staleness: " + lag.cause();
     }
 
     @Override
     public void close() {
         timer.shutdown();
+        watchdog.shutdownNow();
+        extraPolls.shutdownNow();
         try {
             if (!timer.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 timer.shutdownNow();

@@ -2,6 +2,8 @@ package io.concordcache.hibernate.change;
 
 import io.concordcache.hibernate.mapping.WatchedTable;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +21,9 @@ record Installation(boolean hasSharedObjects, String sharedDdl, List<TableState>
      * @param fault why changes may go unrecorded, or null
      * @param ddl installs the triggers; empty if the relation cannot have any
      * @param version changes whenever rows may have changed without firing a trigger
+     * @param aliases the names under which other triggers record its rows. They share a row counter, so only one reports that it is full
      */
-    record TableState(WatchedTable table, @Nullable String fault, String ddl, String version) {}
+    record TableState(WatchedTable table, @Nullable String fault, Supplier<String> ddl, String version, Set<String> aliases) {}
 
     List<TableState> unwatched() {
         return tables.stream()
@@ -49,7 +52,7 @@ record Installation(boolean hasSharedObjects, String sharedDdl, List<TableState>
     List<String> repairs() {
         return Stream.concat(
                         Stream.of(hasSharedObjects ? "" : sharedDdl),
-                        unwatched().stream().map(TableState::ddl))
+                        unwatched().stream().map(each -> each.ddl.get()))
                 .filter(ddl -> !ddl.isEmpty())
                 .toList();
     }

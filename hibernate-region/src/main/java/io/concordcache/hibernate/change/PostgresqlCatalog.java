@@ -12,6 +12,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -31,7 +32,7 @@ final class PostgresqlCatalog {
         """;
 
     /**
-     * One row for each table and partition. A trigger's {@code xmin} shows that it was disabled for a while, that of a column or view that it was redefined, and the file number that the table was
+     * One row for each table and partition, and each of its row triggers. A trigger's {@code xmin} shows that it was disabled for a while, that of a column or view that it was redefined, and the file number that the table was
      * rewritten, replaced or truncated. The type 29 is "after insert, update or delete, for each row", and 32 "after truncate".
      */
     private static final String TRIGGERS = """
@@ -43,11 +44,12 @@ final class PostgresqlCatalog {
             (select sum(xmin::text::bigint) from pg_rewrite where ev_class = c.oid)), r.tgargs,
           r.oid is not null and (t.oid is not null or not is_root),
           r.tgenabled = 'A' and (t.tgenabled = 'A' or not is_root),
-          r.tgtype = 29 and r.tgqual is null and r.tgattr = '' and r.tgfoid = (select to_regproc(?)::oid) and (t.tgtype = 32 and t.tgfoid = r.tgfoid or not is_root)
+          r.tgtype = 29 and r.tgqual is null and r.tgattr = '' and r.tgfoid = (select to_regproc(?)::oid) and (t.tgtype = 32 and t.tgfoid = r.tgfoid or not is_root),
+          tree.oid, pg_is_in_recovery()
         from tree left join pg_class c on c.oid = tree.oid
-          left join pg_trigger r on r.tgrelid = tree.oid and r.tgname = ?::name
+          left join pg_trigger r on r.tgrelid = tree.oid and starts_with(r.tgname, ?)
           left join pg_trigger t on t.tgrelid = tree.oid and t.tgname = ?::name
-        order by n, is_root desc, tree.oid
+        order by n, is_root desc, tree.oid, r.tgname
         """;
 
     /** @param kind empty if there is no such relation */
@@ -59,7 +61,8 @@ final class PostgresqlCatalog {
             List<String> arguments,
             boolean hasTriggers,
             boolean isEnabled,
-            boolean isCurrent) {
+            boolean isCurrent,
+            long id) {
         boolean isTable() {
             return kind.equals("r") || kind.equals("p");
         }
@@ -114,6 +117,9 @@ final class PostgresqlCatalog {
     }
 
     private static Relation relation(ResultSet row) throws SQLException {
+        if (row.getBoolean(10)) {
+            throw new SQLException("the connection leads to a read replica, but polls need the primary");
+        }
         byte[] arguments = row.getBytes(5);
         return new Relation(
                 row.getInt(1) - 1,
@@ -123,27 +129,31 @@ final class PostgresqlCatalog {
                 arguments == null ? List.of() : List.of(new String(arguments, StandardCharsets.UTF_8).split("\0", 0)),
                 row.getBoolean(6),
                 row.getBoolean(7),
-                row.getBoolean(8));
+                row.getBoolean(8),
+ row.getLong(9));
     }
 
     private Installation.TableState state(List<Relation> tree, String sharedVersion) {
         Relation root = tree.get(0);
         WatchedTable table = tables.get(root.table);
         String version = sharedVersion + tree.stream().map(Relation::version).toList();
+        Set<Long> recorded = tree.stream().filter(each -> fault(table, each) == null).map(Relation::id).collect(Collectors.toSet());
         return new Installation.TableState(
                 table,
                 tree.stream()
+                        .filter(each -> !recorded.contains(each.id))
                         .flatMap(each -> Stream.ofNullable(fault(table, each)))
                         .findFirst()
                         .orElse(null),
-                root.isTable() || root.kind.isEmpty()
+                () -> root.isTable() || root.kind.isEmpty()
                         ? ddl.createTriggers(
                                 table, root.arguments.stream().skip(1).toList())
                         : "",
                 Long.toUnsignedString(
                         UUID.nameUUIDFromBytes(version.getBytes(StandardCharsets.UTF_8))
                                 .getLeastSignificantBits(),
-                        Character.MAX_RADIX));
+                        Character.MAX_RADIX),
+                tree.stream().flatMap(each -> each.arguments.stream().limit(1)).filter(name -> !name.equals(table.name())).collect(Collectors.toSet()));
     }
 
     private static @Nullable String fault(WatchedTable table, Relation relation) {
@@ -167,7 +177,7 @@ final class PostgresqlCatalog {
                 : where + "has an outdated trigger";
     }
 
-    /** Runs a script as one transaction, after that of any other node. Gives up early, because writers queue behind a waiting DDL statement. */
+    /** Runs a script as one transaction, after that of any other node. Gives up early, because startup waits for it. */
     static void apply(Connection connection, String script) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.setEscapeProcessing(false);

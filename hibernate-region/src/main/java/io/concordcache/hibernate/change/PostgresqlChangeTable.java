@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PostgresqlChangeTable {
     /** A larger backlog is read as a list of tables. */
-    private static final int MAX_ROWS = 5_000;
+    static final int MAX_ROWS = 5_000;
 
     /** A backlog of this size is not read further, and stands for all tables. */
     private static final int MAX_COUNTED = 1_000_000;
@@ -76,8 +77,12 @@ final class PostgresqlChangeTable {
             """.formatted(cursors, columns, changes, limit, grouping);
     }
 
-    /** Creates the cursor if it is missing. It is committed before the read, so a concurrent purge keeps all later rows. */
-    Pending read(Connection connection, String cursorId, Duration maxStaleness) throws SQLException {
+    /**
+     * Creates the cursor if it is missing. It is committed before the read, so a concurrent purge keeps all later rows.
+     *
+     * @param onCount receives the number of pending rows; that of a large backlog first as a lower bound
+     */
+    Pending read(Connection connection, String cursorId, Duration maxStaleness, LongConsumer onCount) throws SQLException {
         Pending pending = query(connection, selectRows, cursorId);
         if (pending == null) {
             var unused = Statements.update(
@@ -86,6 +91,8 @@ final class PostgresqlChangeTable {
                             + " values (?, pg_current_snapshot(), '', ? * interval '1 millisecond', now()) on conflict do nothing",
                     cursorId,
                     maxStaleness.toMillis());
+        } else {
+            onCount.accept(pending.rows);
         }
         if (pending == null || pending.rows > MAX_ROWS) {
             pending = query(connection, selectTables, cursorId);
@@ -93,6 +100,7 @@ final class PostgresqlChangeTable {
         if (pending == null) {
             throw new SQLException("this node's row in " + cursors + " was deleted");
         }
+        onCount.accept(pending.rows);
         return pending;
     }
 
@@ -170,13 +178,14 @@ final class PostgresqlChangeTable {
                 String.join(",", from.versions));
     }
 
-    /** Deletes abandoned cursors, and some of the rows that all others have passed. Returns whether more rows are due. */
+    /** Deletes abandoned cursors, and some of the rows that all others have passed. Waits for no other deletion. Returns whether more rows are due. */
     boolean purge(Connection connection) throws SQLException {
         var unused = Statements.update(
-                connection, "delete from " + cursors + " where renewed < now() - interval '5 minutes'");
+                connection, "delete from %1$s where id in (select id from %1$s where renewed < now() - interval '5 minutes' for update skip locked)".formatted(cursors));
         return Statements.update(connection, """
             delete from %1$s where ctid = any(array(
-              select ctid from %1$s where transaction_id < (select pg_snapshot_xmin(applied) from %2$s order by 1 limit 1) order by transaction_id limit %3$s))
+              select ctid from %1$s where transaction_id < (select pg_snapshot_xmin(applied) from %2$s order by 1 limit 1) order by transaction_id limit %3$s
+              for update skip locked))
             """.formatted(changes, cursors, PURGED_ROWS)) > PURGED_ROWS / 2;
     }
 

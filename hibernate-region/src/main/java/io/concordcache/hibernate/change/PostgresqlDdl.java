@@ -124,11 +124,9 @@ final class PostgresqlDdl {
     String createShared() {
         String owner = "(select nspname from pg_namespace n join pg_class c on relnamespace = n.oid where c.oid = "
                 + literal(shared(CHANGES)) + "::regclass)";
-        String tag = "$concord$";
-        while (owner.contains(tag)) {
-            tag = "$_" + tag.substring(1);
-        }
+        String tag = quoteFor(owner);
         return """
+            -- This script commits after each table, so that it cannot deadlock with writers. Keep it in a migration of its own.
             create unlogged table if not exists %1$s (
               transaction_id xid8 not null, table_name text not null, operation text, keys text[], changed_columns text[]);
             create unlogged table if not exists %2$s (
@@ -147,11 +145,25 @@ final class PostgresqlDdl {
             %8$s$body$, home));
             end %3$s;
             revoke all on function %9$s() from public;
+            commit;
             """.formatted(
                 shared(CHANGES), shared(CURSORS), tag, owner, RECORD, RECORD_BODY, AWAIT, AWAIT_BODY, shared(RECORD));
     }
 
-    /** @param installedColumns the key columns of the present trigger, which another mapping may need */
+    private static String quoteFor(String body) {
+        String tag = "$concord$";
+        while (body.contains(tag)) {
+            tag = "$_" + tag.substring(1);
+        }
+        return tag;
+    }
+
+    /**
+     * Locks nothing if the triggers are current. A partitioned table's new row trigger gets a name of its own, because PostgreSQL refuses to attach a
+     * table that has a trigger of the same name.
+     *
+     * @param installedColumns the key columns of the present trigger, which another mapping may need
+     */
     String createTriggers(WatchedTable table, List<String> installedColumns) {
         String arguments = Stream.concat(
                         Stream.of(table.name()),
@@ -160,25 +172,62 @@ final class PostgresqlDdl {
                                 .sorted())
                 .map(PostgresqlDdl::literal)
                 .collect(Collectors.joining(", "));
+        return withShortLocks(nameOf(table), """
+            %1$s
+            recorder regproc := %2$s; arguments text[] := array[%3$s];
+            """.formatted(declareTable(table), literal(shared(RECORD)), arguments), """
+            if watched is null then raise warning 'table %% does not exist, and is not watched', %1$s; exit; end if;
+            exit when 2 = (select count(*) from pg_trigger where tgrelid = watched and tgfoid = recorder and tgenabled = 'A' and tgqual is null and tgattr = ''
+                and (tgname = '%2$s' and tgtype = 32 or tgname = row_trigger and tgtype = 29
+                  and tgargs = (select string_agg(convert_to(a, getdatabaseencoding()) || decode('00', 'hex'), '') from unnest(arguments) a)))
+              and not exists (select from pg_trigger where tgname = row_trigger and tgenabled <> 'A' and pg_partition_root(tgrelid) = pg_partition_root(watched));
+            execute format('create or replace trigger %%I after insert or update or delete on %%s for each row execute function %%s(%%s)',
+              row_trigger, watched, recorder, (select string_agg(quote_literal(a), ', ') from unnest(arguments) a));
+            execute format('create or replace trigger %2$s after truncate on %%s execute function %%s(%%L)', watched, recorder, arguments[1]);
+            execute format('alter table %%s enable always trigger %%I, enable always trigger %2$s', watched, row_trigger);
+            """.formatted(literal(nameOf(table)), TRUNCATE_TRIGGER));
+    }
+
+    private static String declareTable(WatchedTable table) {
         return """
-            create or replace trigger %1$s after insert or update or delete on %3$s for each row execute function %4$s(%5$s);
-            create or replace trigger %2$s after truncate on %3$s execute function %4$s(%6$s);
-            alter table %3$s enable always trigger %1$s, enable always trigger %2$s;
-            """.formatted(
-                        quoted(ROW_TRIGGER),
-                        quoted(TRUNCATE_TRIGGER),
-                        nameOf(table),
-                        shared(RECORD),
-                        arguments,
-                        literal(table.name()));
+            watched regclass := to_regclass(%1$s);
+            row_trigger text := coalesce((select min(tgname) from pg_trigger where tgrelid = watched and tgparentid = 0 and starts_with(tgname, '%2$s')),
+              (select '%2$s_' || oid from pg_class where oid = watched and relkind = 'p'), '%2$s');""".formatted(literal(nameOf(table)), ROW_TRIGGER);
+    }
+
+    /**
+     * Returns a transaction that repeats the statements until they get their locks, or the caller's {@code lock_timeout} has passed. Writers queue behind a
+     * waiting DDL statement, so each attempt is short, and ends before one of them would be aborted for a deadlock.
+     */
+    private static String withShortLocks(String subject, String declarations, String statements) {
+        String body = """
+            declare
+            %1$s  deadline timestamptz := clock_timestamp() + coalesce(nullif(current_setting('lock_timeout'), '0'), '5min')::interval; millis integer := 25;
+            begin loop begin
+              perform set_config('lock_timeout', millis::text, true);
+            %2$s  exit;
+            exception when lock_not_available or deadlock_detected then
+              if clock_timestamp() > deadline then raise lock_not_available using message = %3$s; end if;
+              perform pg_sleep(millis * 0.003);
+              millis := least(millis * 2, ceil(extract(epoch from current_setting('deadlock_timeout')::interval) * 500));
+            end; end loop; end""".formatted(declarations.indent(2), statements.indent(2),
+                literal("long transactions keep " + subject + " locked; run the script again when they have ended"));
+        return "do %1$s %2$s %1$s;\ncommit;\n".formatted(quoteFor(body), body);
     }
 
     /** Also drops the triggers of tables that are no longer mapped. */
-    String dropAll() {
-        return """
+    String dropAll(List<WatchedTable> tables) {
+        String dropTriggers = """
+            exit when not exists (select from pg_trigger where tgrelid = watched and tgname = row_trigger and tgparentid = 0)
+              or not (select pg_has_role(relowner, 'usage') from pg_class where oid = watched);
+            execute format('drop trigger %%I on %%s', row_trigger, watched);
+            execute format('drop trigger if exists %s on %%s', watched);
+            """.formatted(TRUNCATE_TRIGGER);
+        return tables.stream().map(table -> withShortLocks(nameOf(table), declareTable(table), dropTriggers)).collect(Collectors.joining())
+                + withShortLocks("a watched table or " + CHANGES, "", """
             drop function if exists %s() cascade;
             drop function if exists %s();
             drop table if exists %s, %s;
-            """.formatted(shared(RECORD), shared(AWAIT), shared(CHANGES), shared(CURSORS));
+            """.formatted(shared(RECORD), shared(AWAIT), shared(CURSORS), shared(CHANGES)));
     }
 }

@@ -56,9 +56,12 @@ final class Statements {
         }
     }
 
-    /** A serializable read of the change table would abort its writers. This takes one round trip, and leaves no state in a pooled session. */
+    /**
+     * A serializable read of the change table would abort its writers, and JIT compilation of the catalog query can take a second. This takes one round
+     * trip, and leaves no state in a pooled session.
+     */
     private static PreparedStatement prepare(Connection connection, String sql) throws SQLException {
-        return connection.prepareStatement("begin isolation level read committed; " + sql + "; commit");
+        return connection.prepareStatement("begin isolation level read committed; set local jit = off; " + sql + "; commit");
     }
 
     private static PreparedStatement execute(Connection connection, PreparedStatement statement, Object... parameters)
@@ -77,7 +80,8 @@ final class Statements {
             }
             throw e;
         }
-        statement.getMoreResults();
+        statement.getMoreResults(); // past begin
+        statement.getMoreResults(); // past set
         return statement;
     }
 }

@@ -43,7 +43,7 @@ abstract class ChangeFixture {
     String url;
     LocalStore store;
     SessionFactory app;
-    private PostgresqlServer server;
+    PostgresqlServer server;
 
     @BeforeAll
     void startServer(@TempDir Path directory) throws IOException {
@@ -57,7 +57,7 @@ abstract class ChangeFixture {
 
     @BeforeEach
     void createDatabase() {
-        url = server.adminUrl(server.createDatabase());
+        url = server.createDatabase();
         store = closeLater(Stores.local(System::currentTimeMillis));
     }
 
@@ -91,6 +91,14 @@ abstract class ChangeFixture {
                         + "insert into Product (id, code, name, category_id) values (1, 'a', 'tea', 1), (2, 'b', 'rice', 2), (3, 'c', 'saw', 3)");
     }
 
+    /** Returns a connection whose transaction has run the statements, and stays open. */
+    Connection begin(String statements) throws SQLException {
+        Connection connection = closeLater(DriverManager.getConnection(url));
+        connection.setAutoCommit(false);
+        execute(connection, statements);
+        return connection;
+    }
+
     void sql(String statements) {
         PostgresqlServer.execute(url, statements);
     }
@@ -103,6 +111,11 @@ abstract class ChangeFixture {
 
     void change(String statements) {
         sql(statements);
+        SqlChanges.of(app).awaitVisible();
+    }
+
+    void changeAsSuperuser(String statements) {
+        PostgresqlServer.execute(server.adminUrl(url), statements);
         SqlChanges.of(app).awaitVisible();
     }
 

@@ -9,6 +9,7 @@ import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.RoleClears;
 import io.concordcache.raft.store.StoreHolder;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.lang.reflect.Field;
@@ -50,7 +51,7 @@ class SqlChangeFaultsTest extends ChangeFixture {
     @ValueSource(
             strings = {
                 "drop trigger concord_truncate on Product",
-                "alter table Product disable trigger all",
+                "alter table Product disable trigger user",
                 "create or replace trigger concord_row after insert or update or delete on Product for each row execute function concord_record_change('product', 'id'); alter table Product enable always trigger concord_row",
                 "create or replace function concord_record_change() returns trigger language plpgsql as 'begin return null; end'",
                 "drop table concord_change"
@@ -105,7 +106,7 @@ class SqlChangeFaultsTest extends ChangeFixture {
         product(1).caches("mate");
         change("alter table Product alter name type text using upper(name)");
         product(1).caches("MATE");
-        change("set session_replication_role = replica; update Product set name = 'replicated'");
+        changeAsSuperuser("set session_replication_role = replica; update Product set name = 'replicated'");
         product(1).caches("replicated");
         change(
                 "alter table Product rename id to other; update Product set name = 'renamed'; alter table Product rename other to id");
@@ -136,7 +137,7 @@ class SqlChangeFaultsTest extends ChangeFixture {
     void theStoreReportsAFaultAndTheBacklog() {
         startShop(Map.of(BOUND, "500ms", "hibernate.cache.concord.uri", "concord:local?cluster.name=status"));
         CacheStore node = ((StoreHolder) app.getCache().unwrap(RegionFactory.class)).store();
-        sql("alter table Product disable trigger all");
+        sql("alter table Product disable trigger user");
         await().atMost(WAIT).until(() -> node.sqlChanges().status().unwatchedTables() == 1);
 
         sql("alter table concord_change_cursor add check (false) not valid; update Category set name = 'x'");
@@ -156,13 +157,22 @@ class SqlChangeFaultsTest extends ChangeFixture {
         product(2).stillHits("rice");
     }
 
+    private long plainSqlClears() {
+        return RoleClears.of(store).counts().entrySet().stream()
+                .filter(each -> each.getKey().cause().equals("plain-sql"))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+    }
+
     @Test
     void aBulkStatementIsRecordedAsItsTable() throws SQLException {
         startShop(Map.of());
         product(1).caches("tea");
         find(Shop.Category.class, 1L).caches("drinks");
+        long clears = plainSqlClears();
         change("insert into Product (id, code) select i, i from generate_series(10, 6000) i;" + RENAME);
         assertThat(count("concord_change")).isLessThan(2100);
+        assertThat(plainSqlClears()).isGreaterThan(clears);
         product(1).caches("mate");
         find(Shop.Category.class, 1L).stillHits("drinks");
     }

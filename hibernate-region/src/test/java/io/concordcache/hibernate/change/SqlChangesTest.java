@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.hibernate.Jta;
+import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.SqlChanges;
 import io.concordcache.hibernate.config.RegionSettings;
 import jakarta.transaction.Synchronization;
@@ -215,7 +216,7 @@ class SqlChangesTest extends ChangeFixture {
         change("update Product set name = 'mate' where id = 1");
         all.forEach(each -> each.caches("mate"));
 
-        sql("create user job; grant select, update on Product to job");
+        PostgresqlServer.execute(server.adminUrl(url), "create user job role app; grant select, update on Product to job");
         sql("set role job; update Product set name = 'milk' where id = 1");
         sql("set role job; select concord_await_changes()");
         all.forEach(each -> each.caches("milk"));
