@@ -289,7 +289,8 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         int order = rowVersion == RowVersions.NONE ? 0 : compareWithCached(session, (RegionKey) key, rowVersion);
         if (order > 0) {
 
-            StaleEntryEvictor.evictQueries(session, Objects.requireNonNull(((RegionKey) key).entity()));
+            StaleEntryEvictor.evictParts(
+                    session, Objects.requireNonNull(((RegionKey) key).entity()), ((RegionKey) key).id());
             return load.replace(mayCache ? value : null, rowVersion);
         }
         return mayCache

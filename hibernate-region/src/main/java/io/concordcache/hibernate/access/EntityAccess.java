@@ -5,7 +5,9 @@ import io.concordcache.hibernate.compat.CacheEntryGuard;
 import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.transaction.LoadOrigin;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -23,6 +25,7 @@ import org.hibernate.cache.spi.entry.StructuredCacheEntry;
 import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.metamodel.mapping.SelectableMapping;
 import org.hibernate.metamodel.model.domain.NavigableRole;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.entity.EntityPersister;
@@ -95,13 +98,29 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     /** Makes the store refuse loads of older versions after the commit. The key must be locked by then. */
     public void recordVersion(
             SharedSessionContractImplementor session, Object key, @Nullable Object version, MutationType type) {
-        long rank = RowVersions.rank(version);
+        long rank = version == null || version instanceof Number
+                ? RowVersions.rank(version)
+                : RowVersions.rankAsStored(version, versionDigits(persister(key)));
         // Only a role that caches writes locks an insert, which lets the versions start again.
         if (rank != RowVersions.NONE && cachesWrites()) {
             TransactionSync.of(session)
                     .locks()
                     .recordVersion(handle(), bytes(key), type == MutationType.DELETE ? rank + 1 : rank);
         }
+    }
+
+    /** Returns the fractional digits of a second in the version's column, or 0 if they are unknown. */
+    private int versionDigits(EntityPersister entity) {
+        DatabaseSchema schema = context().database().schema();
+        SelectableMapping column = entity.getVersionMapping();
+        return schema == null
+                ? 0
+                : schema.columns()
+                        .getOrDefault(
+                                SqlNames.normalize(column.getContainingTableExpression()) + "."
+                                        + SqlNames.normalize(column.getSelectionExpression()),
+                                ColumnType.UNKNOWN)
+                        .scale();
     }
 
     /** Returns false for state that a hit would not restore: without an eager attribute, or with a collection whose key has only nulls. */

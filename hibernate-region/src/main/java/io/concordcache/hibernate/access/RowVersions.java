@@ -13,13 +13,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the values of {@code @Version} attributes to numbers with the same order, which the store can compare. */
-public final class RowVersions {
-    public static final long NONE = Command.PutFromLoad.NO_VERSION;
+final class RowVersions {
+    static final long NONE = Command.PutFromLoad.NO_VERSION;
+
+    private static final int MICRO_DIGITS = 6;
 
     private RowVersions() {}
 
     /** Returns {@link #NONE} for null, and for a type without a known order. */
-    public static long rank(@Nullable Object version) {
+    static long rank(@Nullable Object version) {
         if (version instanceof Number number) {
             return number.longValue();
         }
@@ -27,6 +29,14 @@ public final class RowVersions {
         return time == null
                 ? NONE
                 : TimeUnit.SECONDS.toMicros(time.getEpochSecond()) + time.getLong(ChronoField.MICRO_OF_SECOND);
+    }
+
+    /** Returns the lowest rank that a time can have in a column with this many fractional digits. */
+    static long rankAsStored(Object time, int digits) {
+        long rank = rank(time);
+        return rank == NONE
+                ? NONE
+                : rank - Math.floorMod(rank, (long) Math.pow(10, Math.max(0, MICRO_DIGITS - digits)));
     }
 
     @SuppressWarnings("JavaUtilDate") // a type that JPA allows

@@ -12,16 +12,19 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.hibernate.StaleObjectStateException;
 import org.hibernate.StaleStateException;
+import org.hibernate.cache.spi.access.CollectionDataAccess;
 import org.hibernate.cache.spi.access.EntityDataAccess;
 import org.hibernate.dialect.lock.OptimisticEntityLockException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.exception.ConstraintViolationException;
+import org.hibernate.exception.DataException;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Evicts a row and the queries on its tables after an optimistic lock failure. If the cause is a change outside Hibernate, each retry
+ * Evicts a row and the queries on its tables after an optimistic lock failure or a refused write. If the cause is a change outside Hibernate, each retry
  * would otherwise fail in the same way. Confined to the session's thread.
  */
 public final class StaleEntryEvictor {
@@ -41,7 +44,10 @@ public final class StaleEntryEvictor {
     public void onFailure(Throwable failure) {
         Throwable stale = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
-                .filter(each -> each instanceof StaleStateException || each instanceof OptimisticEntityLockException)
+                .filter(each -> each instanceof StaleStateException
+                        || each instanceof ConstraintViolationException
+                        || each instanceof DataException
+                        || each instanceof OptimisticEntityLockException)
                 .findFirst()
                 .orElse(null);
         if (stale != null && !stale.equals(handled)) {
@@ -49,9 +55,7 @@ public final class StaleEntryEvictor {
             try {
                 evictCauseOf(stale);
             } catch (RuntimeException e) {
-                LOG.warn(
-                        "After an optimistic lock failure, the cached state could not be evicted; a retry may fail too",
-                        e);
+                LOG.warn("After a failed write, the cached state could not be evicted; a retry may fail too", e);
             }
         }
     }
@@ -66,16 +70,16 @@ public final class StaleEntryEvictor {
             EntityPersister entity =
                     model.getEntityDescriptor(locking.getEntity().getClass());
             evict(entity, entity.getIdentifier(locking.getEntity(), session));
-        } else { // a batch may not name its row
-            TransactionSync.of(session)
-                    .locks()
-                    .changedKeys()
-                    .forEach((region, keys) -> ((BaseRegion) region).evictStale(keys));
         }
+        // A batch names at most one of its rows.
+        TransactionSync.of(session)
+                .locks()
+                .changedKeys()
+                .forEach((region, keys) -> ((BaseRegion) region).evictStale(keys));
     }
 
     private void evict(EntityPersister entity, Object id) {
-        evictQueries(session, entity);
+        evictParts(session, entity, id);
         EntityDataAccess access = entity.getCacheAccessStrategy();
         if (access != null
                 && access.getRegion() instanceof BaseRegion region
@@ -85,8 +89,21 @@ public final class StaleEntryEvictor {
         }
     }
 
-    /** Query results hold copies of entities. Does not wait. */
-    static void evictQueries(SharedSessionContractImplementor session, EntityPersister entity) {
+    /** Evicts the collections that a row's version covers, and the query results that hold copies of it. Does not wait. */
+    static void evictParts(SharedSessionContractImplementor session, EntityPersister entity, Object id) {
+        session.getFactory().getMappingMetamodel().forEachCollectionDescriptor(collection -> {
+            CollectionDataAccess access = collection.getCacheAccessStrategy();
+            if (access != null
+                    && !collection.isInverse()
+                    && collection.getOwnerEntityPersister().getRootEntityName().equals(entity.getRootEntityName())
+                    && collection.getCollectionType().useLHSPrimaryKey()
+                    && access.getRegion() instanceof BaseRegion region
+                    && region.isUsable()
+                    && access.generateCacheKey(id, collection, session.getFactory(), session.getTenantIdentifier())
+                            instanceof RegionKey key) {
+                region.offerEviction(key.bytes());
+            }
+        });
         if (session.getFactory().getCache().getTimestampsCache().getRegion() instanceof TimestampsRegionImpl timestamps
                 && timestamps.isUsable()) {
             Arrays.stream(entity.getQuerySpaces()).map(KeyCodec::ofQuerySpace).forEach(timestamps::offerEviction);

@@ -68,8 +68,14 @@ public final class ChangePoller implements AutoCloseable {
             new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-hibernate-changes"));
     private final ScheduledThreadPoolExecutor watchdog =
             new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-hibernate-changes-lag"));
-    private final ThreadPoolExecutor extraPolls = new ThreadPoolExecutor(0, MAX_EXTRA_POLLS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(),
-            DaemonThreads.named("concord-hibernate-changes-extra"), new ThreadPoolExecutor.DiscardPolicy());
+    private final ThreadPoolExecutor extraPolls = new ThreadPoolExecutor(
+            0,
+            MAX_EXTRA_POLLS,
+            10,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            DaemonThreads.named("concord-hibernate-changes-extra"),
+            new ThreadPoolExecutor.DiscardPolicy());
     private final PollConnections connections;
     private final LagMonitor lag;
     private final AtomicInteger storeCalls = new AtomicInteger();
@@ -121,7 +127,8 @@ public final class ChangePoller implements AutoCloseable {
             var unused = pollNow(START_TIMEOUT);
         }
         timer.execute(this::pollRepeatedly);
-        var unused = watchdog.scheduleWithFixedDelay(this::checkProgress, intervalNanos(), intervalNanos(), TimeUnit.NANOSECONDS);
+        var unused = watchdog.scheduleWithFixedDelay(
+                this::checkProgress, intervalNanos(), intervalNanos(), TimeUnit.NANOSECONDS);
     }
 
     private long intervalNanos() {
@@ -134,7 +141,9 @@ public final class ChangePoller implements AutoCloseable {
             return; // logged with its remedy
         }
         lag.sample(activity(), lagMillis());
-        if (failure == null && connections.isWaiting() && connections.nanosSinceLastRequest() > intervalNanos() * 3 / 2) {
+        if (failure == null
+                && connections.isWaiting()
+                && connections.nanosSinceLastRequest() > intervalNanos() * 3 / 2) {
             extraPolls.execute(() -> {
                 var unused = poll();
             });
@@ -249,7 +258,8 @@ public final class ChangePoller implements AutoCloseable {
     private boolean applyChanges() throws SQLException {
         String cursor = inStore(translator::cursorId);
         try {
-            Optional<Reading> reading = connections.run(connection -> polling.tryLock() ? Optional.of(read(connection, cursor)) : Optional.empty());
+            Optional<Reading> reading = connections.run(
+                    connection -> polling.tryLock() ? Optional.of(read(connection, cursor)) : Optional.empty());
             if (reading.isEmpty()) {
                 return false;
             }
@@ -282,12 +292,17 @@ public final class ChangePoller implements AutoCloseable {
     private Reading read(Connection connection, String cursor) throws SQLException {
         advanceCursor(connection);
         long began = System.nanoTime();
-        PostgresqlChangeTable.Pending pending = changeTable.read(connection, cursor, maxStaleness, rows -> backlog = rows);
+        PostgresqlChangeTable.Pending pending =
+                changeTable.read(connection, cursor, maxStaleness, rows -> backlog = rows);
         largestBound = pending.cursor().largestBound();
         Reading last = lastReading;
         // After the read, so that it shows any fault that has kept a change out of the pending ones.
-        Reading reading = new Reading(began, pending,
-                last != null && pending.snapshot().equals(last.pending.snapshot()) && failure == null ? last.installation : inspect(connection));
+        Reading reading = new Reading(
+                began,
+                pending,
+                last != null && pending.snapshot().equals(last.pending.snapshot()) && failure == null
+                        ? last.installation
+                        : inspect(connection));
         lastReading = reading;
         return reading;
     }
@@ -298,7 +313,9 @@ public final class ChangePoller implements AutoCloseable {
         List<RowChange> changes = new ArrayList<>(pending.changes());
         for (int i = 0; i < tables.size(); i++) {
             Installation.TableState state = reading.installation.tables().get(i);
-            if (!pending.isComplete() || i >= applied.size() || !applied.get(i).equals(state.version())
+            if (!pending.isComplete()
+                    || i >= applied.size()
+                    || !applied.get(i).equals(state.version())
                     || state.aliases().stream().map(RowChange::ofWholeTable).anyMatch(pending.changes()::contains)) {
                 changes.add(RowChange.ofWholeTable(state.table().name()));
             }
@@ -310,7 +327,8 @@ public final class ChangePoller implements AutoCloseable {
         context.freshness()
                 .recordPoll(
                         reading.beganNanos,
-                        translator.readersOf(reading.installation.unwatched().stream().map(Installation.TableState::table)));
+                        translator.readersOf(
+                                reading.installation.unwatched().stream().map(Installation.TableState::table)));
         polledAtNanos = reading.beganNanos;
         if (!changes.isEmpty() || pending.cursor().needsRenewal()) {
             unsaved.set(reading);

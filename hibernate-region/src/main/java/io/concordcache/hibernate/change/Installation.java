@@ -23,7 +23,8 @@ record Installation(boolean hasSharedObjects, String sharedDdl, List<TableState>
      * @param version changes whenever rows may have changed without firing a trigger
      * @param aliases the names under which other triggers record its rows. They share a row counter, so only one reports that it is full
      */
-    record TableState(WatchedTable table, @Nullable String fault, Supplier<String> ddl, String version, Set<String> aliases) {}
+    record TableState(
+            WatchedTable table, @Nullable String fault, Supplier<String> ddl, String version, Set<String> aliases) {}
 
     List<TableState> unwatched() {
         return tables.stream()

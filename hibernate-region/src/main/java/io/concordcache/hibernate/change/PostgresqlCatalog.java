@@ -130,14 +130,17 @@ final class PostgresqlCatalog {
                 row.getBoolean(6),
                 row.getBoolean(7),
                 row.getBoolean(8),
- row.getLong(9));
+                row.getLong(9));
     }
 
     private Installation.TableState state(List<Relation> tree, String sharedVersion) {
         Relation root = tree.get(0);
         WatchedTable table = tables.get(root.table);
         String version = sharedVersion + tree.stream().map(Relation::version).toList();
-        Set<Long> recorded = tree.stream().filter(each -> fault(table, each) == null).map(Relation::id).collect(Collectors.toSet());
+        Set<Long> recorded = tree.stream()
+                .filter(each -> fault(table, each) == null)
+                .map(Relation::id)
+                .collect(Collectors.toSet());
         return new Installation.TableState(
                 table,
                 tree.stream()
@@ -153,7 +156,10 @@ final class PostgresqlCatalog {
                         UUID.nameUUIDFromBytes(version.getBytes(StandardCharsets.UTF_8))
                                 .getLeastSignificantBits(),
                         Character.MAX_RADIX),
-                tree.stream().flatMap(each -> each.arguments.stream().limit(1)).filter(name -> !name.equals(table.name())).collect(Collectors.toSet()));
+                tree.stream()
+                        .flatMap(each -> each.arguments.stream().limit(1))
+                        .filter(name -> !name.equals(table.name()))
+                        .collect(Collectors.toSet()));
     }
 
     private static @Nullable String fault(WatchedTable table, Relation relation) {

@@ -82,7 +82,8 @@ final class PostgresqlChangeTable {
      *
      * @param onCount receives the number of pending rows; that of a large backlog first as a lower bound
      */
-    Pending read(Connection connection, String cursorId, Duration maxStaleness, LongConsumer onCount) throws SQLException {
+    Pending read(Connection connection, String cursorId, Duration maxStaleness, LongConsumer onCount)
+            throws SQLException {
         Pending pending = query(connection, selectRows, cursorId);
         if (pending == null) {
             var unused = Statements.update(
@@ -181,7 +182,9 @@ final class PostgresqlChangeTable {
     /** Deletes abandoned cursors, and some of the rows that all others have passed. Waits for no other deletion. Returns whether more rows are due. */
     boolean purge(Connection connection) throws SQLException {
         var unused = Statements.update(
-                connection, "delete from %1$s where id in (select id from %1$s where renewed < now() - interval '5 minutes' for update skip locked)".formatted(cursors));
+                connection,
+                "delete from %1$s where id in (select id from %1$s where renewed < now() - interval '5 minutes' for update skip locked)"
+                        .formatted(cursors));
         return Statements.update(connection, """
             delete from %1$s where ctid = any(array(
               select ctid from %1$s where transaction_id < (select pg_snapshot_xmin(applied) from %2$s order by 1 limit 1) order by transaction_id limit %3$s

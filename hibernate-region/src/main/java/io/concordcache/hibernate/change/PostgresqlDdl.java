@@ -172,7 +172,8 @@ final class PostgresqlDdl {
                                 .sorted())
                 .map(PostgresqlDdl::literal)
                 .collect(Collectors.joining(", "));
-        return withShortLocks(nameOf(table), """
+        return withShortLocks(
+                nameOf(table), """
             %1$s
             recorder regproc := %2$s; arguments text[] := array[%3$s];
             """.formatted(declareTable(table), literal(shared(RECORD)), arguments), """
@@ -185,7 +186,8 @@ final class PostgresqlDdl {
               row_trigger, watched, recorder, (select string_agg(quote_literal(a), ', ') from unnest(arguments) a));
             execute format('create or replace trigger %2$s after truncate on %%s execute function %%s(%%L)', watched, recorder, arguments[1]);
             execute format('alter table %%s enable always trigger %%I, enable always trigger %2$s', watched, row_trigger);
-            """.formatted(literal(nameOf(table)), TRUNCATE_TRIGGER));
+            """.formatted(
+                                literal(nameOf(table)), TRUNCATE_TRIGGER));
     }
 
     private static String declareTable(WatchedTable table) {
@@ -210,7 +212,9 @@ final class PostgresqlDdl {
               if clock_timestamp() > deadline then raise lock_not_available using message = %3$s; end if;
               perform pg_sleep(millis * 0.003);
               millis := least(millis * 2, ceil(extract(epoch from current_setting('deadlock_timeout')::interval) * 500));
-            end; end loop; end""".formatted(declarations.indent(2), statements.indent(2),
+            end; end loop; end""".formatted(
+                declarations.indent(2),
+                statements.indent(2),
                 literal("long transactions keep " + subject + " locked; run the script again when they have ended"));
         return "do %1$s %2$s %1$s;\ncommit;\n".formatted(quoteFor(body), body);
     }
@@ -223,11 +227,14 @@ final class PostgresqlDdl {
             execute format('drop trigger %%I on %%s', row_trigger, watched);
             execute format('drop trigger if exists %s on %%s', watched);
             """.formatted(TRUNCATE_TRIGGER);
-        return tables.stream().map(table -> withShortLocks(nameOf(table), declareTable(table), dropTriggers)).collect(Collectors.joining())
+        return tables.stream()
+                        .map(table -> withShortLocks(nameOf(table), declareTable(table), dropTriggers))
+                        .collect(Collectors.joining())
                 + withShortLocks("a watched table or " + CHANGES, "", """
             drop function if exists %s() cascade;
             drop function if exists %s();
             drop table if exists %s, %s;
-            """.formatted(shared(RECORD), shared(AWAIT), shared(CURSORS), shared(CHANGES)));
+            """.formatted(
+                                shared(RECORD), shared(AWAIT), shared(CURSORS), shared(CHANGES)));
     }
 }

@@ -61,7 +61,8 @@ final class Statements {
      * trip, and leaves no state in a pooled session.
      */
     private static PreparedStatement prepare(Connection connection, String sql) throws SQLException {
-        return connection.prepareStatement("begin isolation level read committed; set local jit = off; " + sql + "; commit");
+        return connection.prepareStatement(
+                "begin isolation level read committed; set local jit = off; " + sql + "; commit");
     }
 
     private static PreparedStatement execute(Connection connection, PreparedStatement statement, Object... parameters)

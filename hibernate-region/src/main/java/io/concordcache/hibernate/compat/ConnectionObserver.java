@@ -7,6 +7,7 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.internal.LogicalConnectionProvidedImpl;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
+import org.hibernate.sql.exec.internal.JdbcSelectExecutorStandardImpl;
 
 /** Reports who takes a session's JDBC connection. The connection itself is not wrapped, because applications cast it to their driver's class. */
 public final class ConnectionObserver {
@@ -18,8 +19,8 @@ public final class ConnectionObserver {
         HIBERNATE,
         /** Spring, to set a transaction's isolation level or read-only flag. */
         SPRING_BEGIN,
-        /** Spring, to reset them. */
-        SPRING_CLEANUP,
+        /** Spring, to reset them, or Hibernate before it looks into the query cache. */
+        NO_STATEMENT,
         /** By {@code doWork}, {@code JdbcTemplate} or a nested transaction. It may keep the connection. */
         APPLICATION
     }
@@ -87,9 +88,12 @@ public final class ConnectionObserver {
         if (type.startsWith("org.springframework.orm.")) {
             return switch (caller.getMethodName()) {
                 case "beginTransaction", "doBegin" -> User.SPRING_BEGIN;
-                case "resetSessionState", "doCleanupAfterCompletion" -> User.SPRING_CLEANUP;
+                case "resetSessionState", "doCleanupAfterCompletion" -> User.NO_STATEMENT;
                 default -> User.APPLICATION;
             };
+        }
+        if (type.equals(JdbcSelectExecutorStandardImpl.class.getName())) {
+            return User.NO_STATEMENT;
         }
         boolean runsWork = type.equals(
                 Coupling.LOGICAL_CONNECTION.member().getDeclaringClass().getName());

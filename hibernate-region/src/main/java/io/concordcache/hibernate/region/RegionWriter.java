@@ -59,10 +59,15 @@ public final class RegionWriter {
             return false;
         }
         recordSent(key, value);
+        Command.PutFromLoad load = load(key, value, rowVersion, transaction);
         remember(
                 key,
                 new Pending(
-                        settle(key, store.loads().add(region, load(key, value, rowVersion, transaction)), () -> DONE),
+                        settle(
+                                key,
+                                store.loads()
+                                        .add(region, load, transaction.view().nextLoad(load.began())),
+                                () -> DONE),
                         true));
         transaction.reads().onLoadQueued();
         return true;

@@ -25,7 +25,11 @@ public final class LoadQueue {
     /** How long a load waits for the end of its transaction. */
     private static final Duration MAX_DELAY = Duration.ofMillis(50);
 
-    record Load(RegionHandle region, Command.PutFromLoad command, CompletableFuture<List<Outcome>> outcomes) {}
+    record Load(
+            RegionHandle region,
+            Command.PutFromLoad command,
+            RecentLoads.Origin origin,
+            CompletableFuture<List<Outcome>> outcomes) {}
 
     private final RetryTimer timer;
     private final Consumer<List<Load>> sender;
@@ -45,8 +49,9 @@ public final class LoadQueue {
     }
 
     /** Queues a load. The caller must then request one of the flushes. */
-    public CompletableFuture<List<Outcome>> add(RegionHandle region, Command.PutFromLoad command) {
-        Load load = new Load(region, command, new CompletableFuture<>());
+    public CompletableFuture<List<Outcome>> add(
+            RegionHandle region, Command.PutFromLoad command, RecentLoads.Origin origin) {
+        Load load = new Load(region, command, origin, new CompletableFuture<>());
         int size;
         synchronized (this) {
             queued.add(load);

@@ -329,8 +329,7 @@ public final class StoreConnection implements AutoCloseable {
                 onOfferCompleted(load.region(), failure);
                 if (failure == null) {
                     if (outcomes.get(0).status() == Outcome.Status.HELD) {
-                        recentLoads.add(
-                                outcomes.get(0).afterVersion(), load.command().began());
+                        recentLoads.add(outcomes.get(0).afterVersion(), load.origin());
                     }
                     load.outcomes().complete(outcomes);
                 } else {

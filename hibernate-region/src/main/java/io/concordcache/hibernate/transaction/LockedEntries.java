@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys that one transaction locks, and the state to cache for them when it has committed. Confined to the session's thread. */
 final class LockedEntries {
+    /** A region remembers no more. */
+    private static final int MAX_VERSIONS = 10_000;
+
     private final Map<LockTarget, Optional<Bytes>> fills = new LinkedHashMap<>();
 
     /** The state of entities that the transaction inserted, then refreshed, and has not changed since. */
@@ -66,7 +69,9 @@ final class LockedEntries {
     }
 
     void recordVersion(LockTarget place, long rowVersion) {
-        versions.put(place, rowVersion);
+        if (versions.size() < MAX_VERSIONS || versions.containsKey(place)) {
+            versions.put(place, rowVersion);
+        }
     }
 
     void discardFills(RoleHandle role) {

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.store.RecentLoads;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Stamp;
 import java.sql.Connection;
@@ -22,11 +23,16 @@ public final class ReadView {
     /** All commits before this timestamp are in the database's snapshot. */
     private long horizon;
 
+    /** The sequence numbers of this node's last load before the transaction, and of the transaction's first, or 0. */
+    private long lastEarlierLoad;
+
+    private long firstOwnLoad;
     private long beganMillis;
     private boolean mayHaveSnapshot;
     private boolean hasQueried;
     private @Nullable Connection examined;
     private boolean isOnReplica;
+    private boolean hasReadUncommitted;
 
     /** Set while the connection is in a transaction that Hibernate has not begun, because auto-commit is off. */
     private boolean isImplicit;
@@ -49,13 +55,38 @@ public final class ReadView {
 
     void onJoin(long began) {
         horizon = began;
+        if (!isImplicit) {
+            markLoads();
+        }
         beganMillis = System.currentTimeMillis();
         // In JTA, others use the transaction's connection unseen.
         mayHaveSnapshot = isImplicit || SessionInternals.usesJta(session) || ConnectionObserver.isProvided(session);
         hasQueried &= isImplicit;
         examined = null;
         isOnReplica = false;
+        hasReadUncommitted = false;
         isolation.onJoin();
+    }
+
+    private void markLoads() {
+        lastEarlierLoad = store.recentLoads().lastSequence();
+        firstOwnLoad = 0;
+    }
+
+    public RecentLoads.Origin nextLoad(long began) {
+        long sequence = store.recentLoads().nextSequence();
+        if (firstOwnLoad == 0) {
+            firstOwnLoad = sequence;
+        }
+        return new RecentLoads.Origin(began, sequence, firstOwnLoad);
+    }
+
+    /** A later load may show an insert, which need not advance the store's clock. */
+    private boolean wasLoadedInSnapshot(long version) {
+        RecentLoads.Origin load = store.recentLoads().find(version, horizon);
+        return load != null
+                && load.began() <= horizon
+                && (load.sequence() <= lastEarlierLoad || load.transaction() == firstOwnLoad);
     }
 
     boolean isImplicit() {
@@ -64,6 +95,7 @@ public final class ReadView {
 
     void beginImplicit() {
         horizon = store.now();
+        markLoads();
         mayHaveSnapshot = true;
         hasQueried = false;
         isImplicit = true;
@@ -92,7 +124,8 @@ public final class ReadView {
             examined = connection;
             isOnReplica = isReplica(connection);
         }
-        if (isolation.readsUncommitted()) {
+        hasReadUncommitted |= isolation.readsUncommitted();
+        if (hasReadUncommitted) {
             database.warnOnce()
                     .accept("What transactions load at READ UNCOMMITTED is not cached, because it may be rolled back"
                             + REMEDY);
@@ -120,7 +153,7 @@ public final class ReadView {
 
     /** Returns the timestamp before which the connection shows all commits, and nothing else. */
     long loadTimestamp(long began) {
-        if (isolation.readsUncommitted()) {
+        if (hasReadUncommitted || isolation.readsUncommitted()) {
             return Stamp.ZERO;
         }
         return isOnReplica
@@ -161,7 +194,7 @@ public final class ReadView {
             return true;
         }
         advanceHorizon();
-        if (version < horizon || store.recentLoads().beganBy(version, horizon)) {
+        if (version < horizon || wasLoadedInSnapshot(version)) {
             return true;
         }
         database.warnOnce()

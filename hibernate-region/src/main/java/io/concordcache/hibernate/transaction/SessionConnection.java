@@ -2,6 +2,7 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.compat.SessionInternals;
+import jakarta.transaction.Synchronization;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.EventSource;
 import org.jspecify.annotations.Nullable;
 
 /** What has happened on a session's JDBC connection in the current transaction. Confined to the session's thread. */
@@ -23,6 +25,7 @@ public final class SessionConnection {
     private long exposures;
     private boolean isQueryDue;
     private boolean observesReleases;
+    private boolean observesCompletion;
     private boolean hasImplicitWrites;
     private @Nullable Map<Class<?>, Object> attachments;
 
@@ -54,7 +57,7 @@ public final class SessionConnection {
     public void onUse(Connection connection, ConnectionObserver.User user) {
         switch (user) {
             case SPRING_BEGIN -> view.isolation().onPreparedBySpring();
-            case SPRING_CLEANUP -> {}
+            case NO_STATEMENT -> {}
             case APPLICATION -> {
                 beforeStatement(connection);
                 view.onExposure();
@@ -75,6 +78,26 @@ public final class SessionConnection {
             observeReleases();
         }
         view.beforeStatement();
+        if (!(session instanceof EventSource) && !observesCompletion && session.isTransactionInProgress()) {
+            observeCompletion();
+        }
+    }
+
+    /** A stateless session does not report it to its cache. */
+    private void observeCompletion() {
+        observesCompletion = true;
+        session.getTransactionCoordinator().getLocalSynchronizations().registerSynchronization(new Synchronization() {
+            @Override
+            public void beforeCompletion() {
+                // nothing to prepare
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                observesCompletion = false;
+                SessionConnection.this.afterCompletion();
+            }
+        });
     }
 
     private static boolean isAutoCommit(Connection connection) {

@@ -80,10 +80,10 @@ public final class TransactionSync implements CacheTransactionSynchronization {
 
     /** Sends a loaded value when the transaction has committed, or without one at once. Returns false if it was dropped. */
     public boolean sendAfterCommit(Bytes value, BooleanSupplier send) {
-        boolean followsFlush = locks.hasPending();
-        return !connection().hasImplicitWrites()
-                && reads.sendAfterCommit(
-                        value, () -> !(followsFlush && connection().isExposed()) && send.getAsBoolean());
+        // A savepoint from before the load may undo a trigger's change.
+        boolean mayBeUndone =
+                (locks.hasPending() && connection().isExposed()) || connection().hasImplicitWrites();
+        return !mayBeUndone && reads.sendAfterCommit(value, send);
     }
 
     @Override

@@ -216,7 +216,8 @@ class SqlChangesTest extends ChangeFixture {
         change("update Product set name = 'mate' where id = 1");
         all.forEach(each -> each.caches("mate"));
 
-        PostgresqlServer.execute(server.adminUrl(url), "create user job role app; grant select, update on Product to job");
+        PostgresqlServer.execute(
+                server.adminUrl(url), "create user job role app; grant select, update on Product to job");
         sql("set role job; update Product set name = 'milk' where id = 1");
         sql("set role job; select concord_await_changes()");
         all.forEach(each -> each.caches("milk"));

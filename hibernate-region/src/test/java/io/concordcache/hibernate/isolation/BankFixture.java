@@ -8,9 +8,13 @@ import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.QuietHibernate;
 import jakarta.persistence.Cacheable;
+import jakarta.persistence.CollectionTable;
 import jakarta.persistence.Column;
+import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
@@ -18,6 +22,7 @@ import jakarta.persistence.Version;
 import java.io.IOException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +99,24 @@ abstract class BankFixture {
         int version;
 
         String text;
+
+        @ElementCollection
+        @CollectionTable(name = "Tag")
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        List<String> tags;
+    }
+
+    @Entity(name = "Visit")
+    static class Visit {
+        @Id
+        @GeneratedValue(strategy = GenerationType.IDENTITY)
+        Long id;
+
+        @Version
+        @Column(columnDefinition = "timestamp(2)")
+        Instant version;
+
+        int pages;
     }
 
     @Entity(name = "Currency")
@@ -137,8 +160,8 @@ abstract class BankFixture {
         Map<String, Object> settings = new HashMap<>(
                 Map.of("hibernate.connection.url", url, "jakarta.persistence.sharedCache.mode", "DISABLE_SELECTIVE"));
         settings.putAll(extra);
-        List<SessionFactory> nodes =
-                deployment.open(settings, Account.class, Customer.class, Address.class, Note.class, Currency.class);
+        List<SessionFactory> nodes = deployment.open(
+                settings, Account.class, Customer.class, Address.class, Note.class, Currency.class, Visit.class);
         node = nodes.get(0);
         other = nodes.get(1);
         sql(

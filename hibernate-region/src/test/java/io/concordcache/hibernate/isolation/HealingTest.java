@@ -73,9 +73,11 @@ class HealingTest extends BankFixture {
     @Test
     void aRetryOfABatchSucceeds() {
         openWarm(Map.of("hibernate.jdbc.batch_size", "10"));
+        sql("insert into Note(id, version, text) values (2, 0, 'old')");
+        node.inTransaction(session -> session.find(Note.class, 2L));
         sql(OUTSIDE_CHANGE);
 
-        assertFailsOnce(Attempt.EDIT.work);
+        assertFailsOnce(Attempt.EDIT.work.andThen(session -> session.find(Note.class, 2L).text += "!"));
         assertThat(text(node)).isEqualTo("new!");
     }
 
@@ -183,5 +185,45 @@ class HealingTest extends BankFixture {
         node.inTransaction(session -> session.refresh(session.find(Note.class, 1L)));
         assertThat(text(node)).isNull();
         assertThat(node.getCache().contains(Note.class, 1L)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theCollectionsOfAHealedRowLoseNoUpdate(boolean isHealedByAQuery) {
+        openWarm(Map.of());
+        node.inTransaction(
+                session -> assertThat(session.find(Note.class, 1L).tags).isEmpty());
+        assertThat(selects(
+                        session -> assertThat(session.find(Note.class, 1L).tags).isEmpty()))
+                .isZero();
+        sql(OUTSIDE_CHANGE, "insert into Tag(Note_id, tags) values (1, 'sql')");
+
+        if (isHealedByAQuery) {
+            node.inTransaction(HealingTest::cachedQuery);
+        } else {
+            assertFailsOnce(Attempt.EDIT.work);
+        }
+
+        node.inTransaction(
+                session -> assertThat(session.find(Note.class, 1L).tags).containsExactly("sql"));
+    }
+
+    @Test
+    void aStaleForeignKeyHeals() {
+        openWarm(Map.of());
+        sql("update Account set customer_id = null", "delete from Customer");
+
+        assertFailsOnce(session -> session.find(Account.class, 1L).balance++);
+    }
+
+    @Test
+    void aTimeThatItsColumnRoundsDownIsNoOlderVersion() {
+        open(Map.of());
+        node.inTransaction(session -> session.persist(new Visit()));
+        for (int i = 0; i < 10; i++) {
+            node.inTransaction(session -> session.find(Visit.class, 1L).pages++);
+            node.inTransaction(session -> session.find(Visit.class, 1L));
+            assertThat(node.getCache().contains(Visit.class, 1L)).isTrue();
+        }
     }
 }

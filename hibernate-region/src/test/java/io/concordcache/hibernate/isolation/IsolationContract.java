@@ -186,4 +186,16 @@ abstract class IsolationContract extends BankFixture {
         });
         assertThat(text(other)).isEqualTo("old");
     }
+
+    @Test
+    void anInsertWithoutALockIsNotInTheSnapshot() {
+        openWarm(Map.of(LEVEL, snapshotLevel(), "hibernate.cache.use_query_cache", "false"));
+        node.inTransaction(session -> {
+            fixSnapshot(session);
+            other.inTransaction(writer -> writer.persist(new Visit()));
+            node.inTransaction(
+                    reader -> assertThat(reader.find(Visit.class, 1L)).isNotNull());
+            assertThat(session.find(Visit.class, 1L)).isNull();
+        });
+    }
 }
