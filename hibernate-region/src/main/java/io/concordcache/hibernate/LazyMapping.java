@@ -5,6 +5,7 @@ import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.database.DatabaseProbe;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.WatchedTable;
+import io.concordcache.raft.jdbc.ReplicaDetector;
 import java.util.List;
 import java.util.Objects;
 import org.hibernate.boot.Metadata;
@@ -17,13 +18,16 @@ final class LazyMapping {
 
     private final SessionFactoryImplementor factory;
     private final RegionSettings settings;
+    private final ReplicaDetector replicas;
     private @Nullable Metadata metadata;
     private volatile @Nullable Result result;
 
-    LazyMapping(Metadata metadata, SessionFactoryImplementor factory, RegionSettings settings) {
+    LazyMapping(
+            Metadata metadata, SessionFactoryImplementor factory, RegionSettings settings, ReplicaDetector replicas) {
         this.metadata = metadata;
         this.factory = factory;
         this.settings = settings;
+        this.replicas = replicas;
     }
 
     Result get() {
@@ -36,7 +40,7 @@ final class LazyMapping {
             CacheMapping mapping = new CacheMapping(metadata, factory);
             result = new Result(
                     mapping,
-                    new DatabaseProbe(factory, mapping, settings.database()),
+                    new DatabaseProbe(factory, mapping, settings, replicas),
                     WatchedTableSelector.select(metadata, factory, mapping, settings, OutboxRow.class.getName()));
             metadata = null;
         }

@@ -120,7 +120,7 @@ final class SessionFactoryCache implements RegionContext {
     void integrate(Metadata metadata, SessionFactoryImplementor factory) {
         sessionFactory = factory;
         HitPathCheck.uncacheFailingCollections(metadata).forEach(LOG::warn);
-        mapping = new LazyMapping(metadata, factory, settings);
+        mapping = new LazyMapping(metadata, factory, settings, traits.replicas());
     }
 
     LazyMapping requireIntegration() {

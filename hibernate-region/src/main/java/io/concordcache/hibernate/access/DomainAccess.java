@@ -148,7 +148,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     private boolean storesValues() {
-        return tag.isAvailable();
+        return tag.isAvailable() && context().database().visibility().isShared(role);
     }
 
     /** Locks the roles that a bulk statement on the role also changes, but that Hibernate does not report. */
@@ -188,7 +188,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     @Override
     public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
-        if (!isCacheable(key) || !allowsHit(session, (RegionKey) key)) {
+        if (!isCacheable(key) || !invalidator().isReachable((RegionKey) key) || !allowsHit(session, (RegionKey) key)) {
             region.counters().miss();
             return null;
         }

@@ -4,6 +4,7 @@ import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.CacheEntryGuard;
 import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.database.DatabaseSchema;
+import io.concordcache.hibernate.database.RoleTraits;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.Role;
@@ -193,13 +194,21 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
         if (value == null || schema == null) {
             return null;
         }
+        RoleTraits traits = context().database().roles();
+        if (traits.isRewritten(role(), type)) {
+            if (!traits.isRewritten(role(), MutationType.UPDATE)) {
+                TransactionSync.of(session).origin().distrustInstances(role().name()); // for its later updates
+            }
+            return null;
+        }
         CacheEntry entry = entry(key, value);
         CacheMapping.EntityColumns columns = context().mapping().entity(entry.getSubclass());
         Object[] state = entry.getDisassembledState();
         boolean isExact = type == MutationType.INSERT
                 ? columns.afterInsert().isExact(new Object[] {((RegionKey) key).parts(), state}, schema.columns())
                 : columns.afterUpdate().isExact(state, schema.columns())
-                        && (context().mapping().updatesAllColumns(entry.getSubclass())
+                        && ((context().mapping().updatesAllColumns(entry.getSubclass())
+                                        && !traits.isRewritten(role(), MutationType.INSERT))
                                 || TransactionSync.of(session).origin().trustsInstances(role().name()));
         return isExact && isComplete(entry) ? value : null;
     }

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.access;
 
 import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.Role;
@@ -67,7 +68,7 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
 
     @Override
     public boolean afterInsert(SharedSessionContractImplementor session, Object key, Object value) {
-        return cachesWrites() && fill(session, key, ifExact(key, value));
+        return cachesWrites() && fill(session, key, ifExact(key, value, MutationType.INSERT));
     }
 
     @Override
@@ -78,7 +79,7 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
     @Override
     public boolean afterUpdate(
             SharedSessionContractImplementor session, Object key, Object value, @Nullable SoftLock lock) {
-        return fill(session, key, ifExact(key, value));
+        return fill(session, key, ifExact(key, value, MutationType.UPDATE));
     }
 
     /**
@@ -100,7 +101,11 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
         }
     }
 
-    private static @Nullable Object ifExact(Object key, Object id) {
-        return ColumnType.mayRound(((RegionKey) key).id()) ? null : id;
+    private @Nullable Object ifExact(Object key, Object id, MutationType type) {
+        return ColumnType.mayRound(((RegionKey) key).id())
+                        || context().database().schema() == null
+                        || context().database().roles().isRewritten(role(), type)
+                ? null
+                : id;
     }
 }

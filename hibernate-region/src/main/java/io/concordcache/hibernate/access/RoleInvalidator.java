@@ -3,7 +3,9 @@ package io.concordcache.hibernate.access;
 import io.concordcache.hibernate.codec.IdSpellings;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.DependencyGraph;
+import io.concordcache.hibernate.mapping.KeyEquality;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
@@ -16,6 +18,7 @@ import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 
 /** Locks and evicts the entries of one role, under all keys that a row may have: for other tenants, and in other spellings. Thread-safe. */
@@ -25,7 +28,7 @@ public final class RoleInvalidator {
     private final RoleHandle handle;
     private final boolean hasTenants;
     private final boolean hasMarkers;
-    private final boolean hasAmbiguousKeys;
+    private final boolean isDeclaredAmbiguous;
 
     RoleInvalidator(BaseRegion region, Role role) {
         this.context = region.context();
@@ -43,7 +46,7 @@ public final class RoleInvalidator {
                 && graph.tables().stream()
                         .flatMap(table -> graph.dependenciesOn(table).stream())
                         .anyMatch(each -> each.role().equals(role) && each.hasMarkers());
-        hasAmbiguousKeys = context.mapping().limitations().hasAmbiguousKeys(role);
+        isDeclaredAmbiguous = context.mapping().limitations().hasAmbiguousKeys(role);
     }
 
     public RoleHandle handle() {
@@ -52,13 +55,15 @@ public final class RoleInvalidator {
 
     /** Returns false for a key that writers of its row would not find. */
     boolean isReachable(RegionKey key) {
-        return !hasAmbiguousKeys || IdSpellings.isCacheable(key.parts());
+        KeyEquality equality = equality();
+        return equality.collation() == Collation.EXACT || IdSpellings.isCacheable(key.parts(), equality);
     }
 
     /** Locks a key whose change Hibernate reports. */
     void lock(SharedSessionContractImplementor session, RegionKey key) {
         SessionLocks locks = TransactionSync.of(session).locks();
-        if (!locks.mayWrite() || (key.isCacheable() && !hasAmbiguousKeys && !isShared(session))) {
+        if (!locks.mayWrite()
+                || (key.isCacheable() && equality().collation() == Collation.EXACT && !isShared(session))) {
             locks.lock(handle, key.bytes());
         } else if (!key.isCacheable()) {
             locks.lockAll(handle, ClearCause.UNKNOWN_KEY);
@@ -105,10 +110,15 @@ public final class RoleInvalidator {
                     .invalidate(handle.marker()); // a session may still hold a row from before the outside change
         }
         List<Object> spellings = spellings(key.parts());
-        if (role.kind() == Role.Kind.NATURAL_ID || !(hasTenants || hasAmbiguousKeys)) {
+        if (role.kind() == Role.Kind.NATURAL_ID) {
             handle.region().invalidate(key.bytes());
         } else if (spellings.isEmpty()) {
             context.store().evict(handle, RoleLock.ALL, ClearCause.AMBIGUOUS_ID);
+        } else if (!hasTenants && equality().collation() != Collation.LOOSE) {
+            handle.region().invalidate(key.bytes());
+            spellings.stream()
+                    .filter(each -> !Objects.deepEquals(each, key.parts()))
+                    .forEach(each -> handle.region().invalidate(context.keys().ofParts(each, role, null)));
         } else {
             context.store().evict(handle, ofAllTenants(spellings), ClearCause.EVICTION);
         }
@@ -124,8 +134,24 @@ public final class RoleInvalidator {
         return RoleLock.ofIds(spellings.stream().map(context.keys()::suffix).toList());
     }
 
+    /** Includes the given form, under which release 0.4.0 caches a row even if this one does not. */
     private List<Object> spellings(Object parts) {
-        return hasAmbiguousKeys ? IdSpellings.of(parts) : List.of(parts);
+        KeyEquality equality = equality();
+        if (equality.collation() == Collation.EXACT) {
+            return List.of(parts);
+        }
+        // During an upgrade, nodes on 0.4.0 cache any spelling of such a key, and rely on writers to clear.
+        boolean mustClear = isDeclaredAmbiguous
+                && equality.collation() != Collation.LOOSE
+                && !context.store().clearer().hasPrefixLocks();
+        List<Object> forms = mustClear ? List.of() : IdSpellings.of(parts, equality);
+        return forms.isEmpty() || forms.stream().anyMatch(form -> Objects.deepEquals(form, parts))
+                ? forms
+                : Stream.concat(forms.stream(), Stream.of(parts)).toList();
+    }
+
+    private KeyEquality equality() {
+        return context.database().roles().keyEquality(role);
     }
 
     private boolean isShared(SharedSessionContractImplementor session) {

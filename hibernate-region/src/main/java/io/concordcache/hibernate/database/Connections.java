@@ -1,7 +1,10 @@
 package io.concordcache.hibernate.database;
 
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
 import org.hibernate.engine.jdbc.connections.spi.JdbcConnectionAccess;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 
@@ -12,6 +15,25 @@ public final class Connections {
     /** Work on a connection, which it must not close. */
     public interface Work<T> {
         T execute(Connection connection) throws SQLException;
+    }
+
+    /** Receives the current row of a result. */
+    interface RowHandler {
+        void accept(ResultSet row) throws SQLException;
+    }
+
+    static void forEachRow(Connection connection, String sql, List<?> parameters, RowHandler handler)
+            throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.size(); i++) {
+                statement.setObject(i + 1, parameters.get(i));
+            }
+            try (ResultSet rows = statement.executeQuery()) {
+                while (rows.next()) {
+                    handler.accept(rows);
+                }
+            }
+        }
     }
 
     /** Runs the work in a transaction of its own. */

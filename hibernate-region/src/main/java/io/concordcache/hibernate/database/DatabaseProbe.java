@@ -1,12 +1,15 @@
 package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.compat.ConnectionObserver;
+import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.raft.jdbc.ReplicaDetector;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +17,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +38,16 @@ public final class DatabaseProbe {
     /** Looking for unknown tables takes at most one part in this many of the time. */
     private static final long PAUSE_FACTOR = 1_000;
 
+    /** The classes of SQL states for lost connections, conflicts, lack of resources, timeouts and concurrent DDL. */
+    private static final Pattern TRANSIENT = Pattern.compile("08|40|5[3578]|70|XX000");
+
     private static final String SETTING = RegionSettings.PREFIX + "database";
 
     private final SessionFactoryImplementor factory;
     private final CacheMapping mapping;
+    private final ReplicaDetector replicas;
     private final boolean isAmbiguous;
+    private final RowVisibility visibility;
     /** The unknown tables that a statement has looked for. */
     private final Set<String> sought = ConcurrentHashMap.newKeySet();
 
@@ -47,15 +57,28 @@ public final class DatabaseProbe {
     private volatile @Nullable String identity;
     private volatile @Nullable Integer isolation;
     private volatile @Nullable DatabaseSchema schema;
+    private volatile RoleTraits roles;
+    private volatile Connections.Work<Catalog> catalogs = JdbcCatalog::new;
 
-    /** @param configuredName the value of the setting {@code database}; empty if it is not set */
-    public DatabaseProbe(SessionFactoryImplementor factory, CacheMapping mapping, String configuredName) {
+    /** @param replicas is shown the probe's connection, so that it knows the primary before the first session */
+    public DatabaseProbe(
+            SessionFactoryImplementor factory,
+            CacheMapping mapping,
+            RegionSettings settings,
+            ReplicaDetector replicas) {
+        this.replicas = replicas;
         this.factory = factory;
         this.mapping = mapping;
-        identity = configuredName.isEmpty() ? null : configuredName;
+        identity = settings.database().isEmpty() ? null : settings.database();
         isAmbiguous = identity == null
                 && factory.getCurrentTenantIdentifierResolver() == null
                 && RoutingDataSources.isUsedBy(factory);
+        visibility = new RowVisibility(
+                mapping,
+                settings.visibility().rowLevelSecurity() == DatabaseSettings.Handling.RESPECT
+                        && factory.getJdbcServices().getDialect() instanceof PostgreSQLDialect
+                        && !CacheMapping.hasTenants(factory));
+        roles = new RoleTraits(emptySchema(), mapping, factory);
     }
 
     /** Waits a limited time for the database, unless the application forbids Hibernate to connect at startup. */
@@ -63,7 +86,8 @@ public final class DatabaseProbe {
         if (isAmbiguous) {
             LOG.warn(
                     "The second-level cache serves no reads, because the data source routes to several databases and the cache cannot tell which one a session uses."
-                            + " Use Hibernate's multi-tenancy, or set {} to any name if all have the same rows",
+                            + " If they are a primary and its read replicas, set {} to any name: loads from a replica are then cached with regard to replica-lag."
+                            + " If their rows differ, use Hibernate's multi-tenancy. See docs/databases.md",
                     SETTING);
         }
         boolean mayConnect = Stream.of(
@@ -101,6 +125,17 @@ public final class DatabaseProbe {
         return schema;
     }
 
+    /** Returns what is known of the cached roles so far. */
+    public RoleTraits roles() {
+        return roles;
+    }
+
+    /** Returns which rows all connections share. Does not block. */
+    public RowVisibility visibility() {
+        probeInBackground();
+        return visibility;
+    }
+
     private DatabaseSchema emptySchema() {
         return new DatabaseSchema(
                 List.of(),
@@ -114,8 +149,7 @@ public final class DatabaseProbe {
     public synchronized void forgetTables() {
         DatabaseSchema known = schema;
         if (known != null) {
-            schema =
-                    new DatabaseSchema(known.cascades(), Map.of(), emptySchema().unknownTables());
+            publish(new DatabaseSchema(known.cascades(), Map.of(), emptySchema().unknownTables()));
             sought.clear();
             nextAttemptNanos = System.nanoTime();
         }
@@ -129,6 +163,11 @@ public final class DatabaseProbe {
                     .map(SqlNames::normalize)
                     .filter(table -> known.unknownTables().contains(table) && !sought.contains(table))
                     .forEach(table -> beforeWrite(table, session));
+        }
+        if (visibility.isEnabled() && spaces != null && !spaces.isEmpty()) {
+            // The readers of an unknown table bypass the cache, and may never write.
+            beforeWrite(SqlNames.normalize(spaces.iterator().next()), session);
+            visibility.beforeRead(spaces, session);
         }
     }
 
@@ -149,9 +188,11 @@ public final class DatabaseProbe {
         nextAttemptNanos = began + RETRY_NANOS;
         try {
             Connection connection = ConnectionObserver.connectionOf(session);
-            DatabaseSchema found = isDue ? known : SchemaReader.read(connection, mapping, known, Set.of(table));
-            if (isDue || !found.unknownTables().contains(table)) {
-                update(known, SchemaReader.read(connection, mapping, found, found.unknownTables()));
+            DatabaseSchema found = isDue ? known : read(connection, known, Set.of(table));
+            if (isDue
+                    || !found.traits().equals(known.traits())
+                    || !found.unknownTables().contains(table)) {
+                update(known, read(connection, found, found.unknownTables()));
             }
         } catch (SQLException | RuntimeException e) {
             LOG.debug("Cannot read the metadata of the tables {}", known.unknownTables(), e);
@@ -164,9 +205,60 @@ public final class DatabaseProbe {
 
     @SuppressWarnings("ReferenceEquality") // a compare-and-set
     private synchronized void update(DatabaseSchema before, DatabaseSchema after) {
-        if (schema == before && !after.unknownTables().equals(before.unknownTables())) {
-            schema = after;
+        if (schema == before && !after.equals(before)) {
+            publish(after);
         }
+    }
+
+    private synchronized void publish(DatabaseSchema found) {
+        RoleTraits traits = new RoleTraits(found, mapping, factory);
+        if (!roles.tablesWithHiddenTriggers().containsAll(traits.tablesWithHiddenTriggers())) {
+            LOG.warn(
+                    "Commits do not cache what they write to the tables {}, and the next reader loads it, because MySQL hides whether a trigger changes it."
+                            + " To save that select, grant the TRIGGER privilege on them",
+                    traits.tablesWithHiddenTriggers());
+        }
+        roles = traits;
+        schema = found;
+        visibility.update(found);
+    }
+
+    private DatabaseSchema read(Connection connection, DatabaseSchema known, Set<String> wanted) throws SQLException {
+        return new SchemaReader(connection, catalogs.execute(connection), mapping).read(known, wanted);
+    }
+
+    /** Chooses the catalog, and reads all tables. A database that only imitates PostgreSQL or MySQL may refuse their statements. */
+    private DatabaseSchema readFirst(Connection connection) throws SQLException {
+        DatabaseSchema empty = emptySchema();
+        DatabaseMetaData database = connection.getMetaData();
+        String product = database.getDatabaseProductName();
+        try {
+            if (product.equals("PostgreSQL")
+                    && database.getDatabaseMajorVersion() >= PostgresqlSystemCatalog.FIRST_VERSION) {
+                SearchPath path = visibility.isEnabled() ? SearchPath.of(connection) : null;
+                visibility.start(path);
+                catalogs = each -> new PostgresqlSystemCatalog(each, path);
+                return read(connection, empty, empty.unknownTables());
+            }
+            if (product.equals("MySQL") || product.equals("MariaDB")) {
+                catalogs = MysqlCatalog::new;
+                return read(connection, empty, empty.unknownTables());
+            }
+        } catch (SQLException e) {
+            if (TRANSIENT.matcher(String.valueOf(e.getSQLState())).lookingAt()) {
+                throw e;
+            }
+            LOG.warn(
+                    "The second-level cache cannot detect triggers, collations or row-level security in this database: {}",
+                    e.toString());
+            if (!connection.getAutoCommit()) {
+                connection.rollback();
+            }
+        }
+        catalogs = JdbcCatalog::new;
+        DatabaseSchema found = read(connection, empty, empty.unknownTables());
+        visibility.start(null);
+        return found;
     }
 
     /** Returns the thread, or null if no attempt is due. */
@@ -181,20 +273,19 @@ public final class DatabaseProbe {
 
     private void probe() {
         try {
-            schema = Connections.run(factory, connection -> {
+            publish(Connections.run(factory, connection -> {
                 isolation = connection.getTransactionIsolation();
+                var unused = replicas.isReplica(connection);
                 if (identity == null && !isAmbiguous) {
                     identity = DatabaseIdentity.of(connection);
                 }
-                DatabaseSchema empty = emptySchema();
-                return SchemaReader.read(connection, mapping, empty, empty.unknownTables());
-            });
+                return readFirst(connection);
+            }));
         } catch (SQLException | RuntimeException | AbstractMethodError e) { // old drivers lack getSchema
             if (!hasWarned) {
                 hasWarned = true;
                 LOG.warn(
-                        "The second-level cache cannot read the database's metadata, and retries. Meanwhile each delete clears all regions, and reads are served only if {} names the database: {}",
-                        SETTING,
+                        "The second-level cache cannot read the database's metadata, and retries. Meanwhile each delete clears all regions, and reads may go to the database: {}",
                         e.toString());
             }
         } finally {

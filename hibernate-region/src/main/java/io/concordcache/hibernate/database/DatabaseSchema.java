@@ -12,8 +12,11 @@ import java.util.Set;
  * @param columns by normalized {@code table.column}
  * @param unknownTables the normalized names of those that did not exist, or have been generated since
  * @param defaulted the columns that have a default, as {@code table.column}
- * @param computed the generated columns, by table
+ * @param computed the columns that the database is known to set in an update, by table
  * @param unreadableTables those of which the application may not select all rows
+ * @param traits by table
+ * @param restricted the tables and views, mapped or not, in which row-level security hides rows from the application. Each is listed as {@code schema.name},
+ *     and by its name if the search path finds it
  */
 public record DatabaseSchema(
         List<Cascade> cascades,
@@ -21,8 +24,24 @@ public record DatabaseSchema(
         Set<String> unknownTables,
         Set<String> defaulted,
         Map<String, Set<String>> computed,
-        Set<String> unreadableTables) {
+        Set<String> unreadableTables,
+        Map<String, Traits> traits,
+        Set<String> restricted) {
+    /** Stands for all columns of a table. */
+    static final String ANY_COLUMN = "*";
+
+    /**
+     * Further facts about a table.
+     *
+     * @param setOnInsert the columns in which an insert may store other values than it was given
+     * @param setOnUpdate the same for an update
+     * @param hidesTriggers whether the application may not see the table's triggers
+     * @param schemas those in which a search path can find it; empty if its name is qualified
+     */
+    public record Traits(
+            Set<String> setOnInsert, Set<String> setOnUpdate, boolean hidesTriggers, Set<String> schemas) {}
+
     public DatabaseSchema(List<Cascade> cascades, Map<String, ColumnType> columns, Set<String> unknownTables) {
-        this(cascades, columns, unknownTables, Set.of(), Map.of(), Set.of());
+        this(cascades, columns, unknownTables, Set.of(), Map.of(), Set.of(), Map.of(), Set.of());
     }
 }

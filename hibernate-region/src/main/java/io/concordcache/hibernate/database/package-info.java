@@ -1,5 +1,5 @@
 /**
- * What the database reports about itself over JDBC: its identity, cascading foreign keys and column types.
+ * What the database reports about itself over JDBC: its identity, cascading foreign keys, column types, triggers and row-level security.
  *
  * <p>Internal: not part of the public API.
  */

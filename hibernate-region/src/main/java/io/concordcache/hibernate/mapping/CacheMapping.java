@@ -42,6 +42,7 @@ public final class CacheMapping {
     private final Set<String> joinColumnLists = new HashSet<>();
     private final Set<String> withSnapshots = new HashSet<>();
     private final Map<Role, KeyShape> keyShapes = new HashMap<>();
+    private final Map<Role, Set<String>> sources = new HashMap<>();
     private final Map<String, MappedTable> mappedTables;
     private final String querySignature;
     private final MappingLimitations limitations;
@@ -103,10 +104,16 @@ public final class CacheMapping {
                 .forEach(role -> Optional.ofNullable(keyShape(metadata, role, factory))
                         .ifPresent(shape -> keyShapes.put(role, shape)));
         Bindings.roots(metadata).filter(this::needsSnapshots).forEach(root -> withSnapshots.add(root.getEntityName()));
+        signatures.keySet().forEach(role -> sources.put(role, new RoleSources(metadata, names).of(role)));
+        Set<String> read = sources.values().stream()
+                .flatMap(Set::stream)
+                .map(SqlNames::normalize)
+                .collect(Collectors.toSet());
         tables = metadata.collectTableMappings().stream()
                 .filter(Table::isPhysicalTable)
                 .filter(table -> factory.getSessionFactoryOptions().isQueryCacheEnabled()
-                        || !graph.dependenciesOn(Bindings.name(table)).isEmpty())
+                        || read.contains(Bindings.name(table))
+                        || needsColumns(Bindings.name(table)))
                 .map(table -> new QualifiedTableName(
                         names.catalogWithDefault(table.getCatalogIdentifier()),
                         names.schemaWithDefault(table.getSchemaIdentifier()),
@@ -259,5 +266,15 @@ public final class CacheMapping {
     /** Returns the tables whose content may be cached. */
     public List<QualifiedTableName> tables() {
         return tables;
+    }
+
+    /** Returns whether a table has state or keys of a cached role. */
+    public boolean needsColumns(String table) {
+        return !graph.dependenciesOn(table).isEmpty() || limitations.hasTextKeyIn(table);
+    }
+
+    /** Returns the {@linkplain SqlNames#qualified qualified names} of the tables and views that a load of a cached role may read, mapped or not. */
+    public Set<String> sourcesOf(Role role) {
+        return sources.getOrDefault(role, Set.of());
     }
 }

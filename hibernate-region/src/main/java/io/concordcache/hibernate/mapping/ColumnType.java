@@ -18,7 +18,9 @@ import java.util.Currency;
 import java.util.Date;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +28,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param code one of {@link Types}
  * @param scale the number of fractional digits
+ * @param collation null if the database has not reported one
  */
-public record ColumnType(int code, int size, int scale) {
-    public static final ColumnType UNKNOWN = new ColumnType(Types.NULL, 0, 0);
+public record ColumnType(
+        int code, int size, int scale, @Nullable Collation collation, Set<Trait> traits) {
+    /** How a column differs from others with its JDBC type. */
+    public enum Trait {
+        /** Stores a value of its own for a null, if it accepts one. */
+        REPLACES_NULL,
+        /** Drops trailing spaces. */
+        TRIMS,
+        /** Returns six significant digits. */
+        SIX_DIGITS,
+        /** Returns text and numbers in a form of its own. */
+        REFORMATS
+    }
+
+    public static final ColumnType UNKNOWN = new ColumnType(Types.NULL, 0, 0, null, Set.of());
 
     private static final int NANO_DIGITS = 9;
     private static final int MILLI_DIGITS = 3;
@@ -36,6 +52,7 @@ public record ColumnType(int code, int size, int scale) {
     private static final int LAST_YEAR = 9999;
     private static final Instant LAST_INSTANT = Instant.parse("9999-12-31T00:00:00Z");
     private static final int FLOAT_BITS = 24;
+    private static final int FLOAT_DIGITS = 6;
     private static final int DOUBLE_BITS = 53;
     private static final int DOUBLE_DIGITS = 15;
 
@@ -64,8 +81,22 @@ public record ColumnType(int code, int size, int scale) {
                 : value != null && !(value instanceof LocalDate) && isOneOf(FRACTIONAL, value);
     }
 
+    /** Returns what holds for both of two columns with one name. */
+    public ColumnType merge(ColumnType other) {
+        if (equals(other)) {
+            return this;
+        }
+        Collation wider = Stream.concat(Stream.ofNullable(collation), Stream.ofNullable(other.collation))
+                .reduce(Collation::or)
+                .orElse(null);
+        return new ColumnType(Types.NULL, 0, 0, wider, Set.of());
+    }
+
     /** Returns whether the column certainly returns this value unchanged: not rounded, padded or in another time zone. */
     boolean preserves(Object value) {
+        if (traits.contains(Trait.REFORMATS)) {
+            return value instanceof Enum || value instanceof Boolean;
+        }
         return switch (code) {
             case Types.NUMERIC, Types.DECIMAL ->
                 value instanceof BigDecimal decimal ? decimal.scale() == scale : isOneOf(INTEGERS, value);
@@ -118,12 +149,22 @@ public record ColumnType(int code, int size, int scale) {
         }
         String text = value.toString();
         return (size <= 0 || text.length() <= size)
+                && !(traits.contains(Trait.TRIMS) && text.endsWith(" "))
                 && text.codePoints()
                         .noneMatch(each -> each >= Character.MIN_SURROGATE && each <= Character.MAX_SURROGATE);
     }
 
     /** Some databases have no negative zero. MySQL rounds to a declared scale. */
     private boolean preservesFloatingPoint(Object value) {
+        if (traits.contains(Trait.SIX_DIGITS)
+                && !(value instanceof Float number
+                        && Float.isFinite(number)
+                        && new BigDecimal(number.toString())
+                                        .stripTrailingZeros()
+                                        .precision()
+                                <= FLOAT_DIGITS)) {
+            return false;
+        }
         boolean isDouble = code == Types.DOUBLE
                 ? scale == 0 || scale >= DOUBLE_DIGITS
                 : code == Types.FLOAT && size >= DOUBLE_BITS;

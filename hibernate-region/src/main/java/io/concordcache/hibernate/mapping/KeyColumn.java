@@ -45,7 +45,7 @@ public record KeyColumn(Identifier name, Class<?> type) {
      * @throws IllegalArgumentException if the text has another form, or the column's type may equate different strings
      */
     public Object parse(String text, ColumnType actual) {
-        if (type == String.class && actual.code() != Types.VARCHAR) {
+        if (type == String.class && (actual.code() != Types.VARCHAR || actual.collation() == Collation.LOOSE)) {
             throw new IllegalArgumentException(name + " may ignore case or padding");
         }
         return Objects.requireNonNull(PARSERS.get(type)).apply(text);

@@ -9,6 +9,7 @@ import java.time.ZonedDateTime;
 import java.util.Calendar;
 import java.util.Collections;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,11 @@ public final class MappingLimitations {
     private final Set<Role> withSharedMutableState = new HashSet<>();
     private final boolean ignoresCaseByDefault;
     private final Set<Role> ambiguousKeys = new HashSet<>();
+
+    /** The declared collations of the strings in each role's key, by {@code table.column}. */
+    private final Map<Role, Map<String, Collation>> textKeys = new HashMap<>();
+
+    private final Set<String> textKeyTables = new HashSet<>();
     private final Set<String> warnings = new TreeSet<>();
     private final Set<Role> bypassedRoles = new HashSet<>();
     private final Set<String> bypassedTables = new HashSet<>();
@@ -145,12 +151,20 @@ public final class MappingLimitations {
     }
 
     private void checkKey(Metadata metadata, Role role, Stream<Value> parts) {
-        if (cached.contains(role)
-                && parts.flatMap(part -> Bindings.basicValues(metadata, part))
-                        .anyMatch(part -> AMBIGUOUS.stream().anyMatch(type -> hasType(part, type))
-                                || (hasType(part, String.class) && ignoresCase(part)))) {
-            ambiguousKeys.add(role);
+        if (!cached.contains(role)) {
+            return;
         }
+        parts.flatMap(part -> Bindings.basicValues(metadata, part)).forEach(part -> {
+            if (AMBIGUOUS.stream().anyMatch(type -> hasType(part, type))) {
+                ambiguousKeys.add(role);
+            } else if (hasType(part, String.class)) {
+                String table = Bindings.name(part.getTable());
+                String column = part.getSelectables().get(0) instanceof Column plain ? Bindings.name(plain) : "";
+                textKeyTables.add(table);
+                textKeys.computeIfAbsent(role, first -> new HashMap<>())
+                        .put(table + "." + column, ignoresCase(part) ? Collation.LOOSE : Collation.EXACT);
+            }
+        });
     }
 
     private boolean ignoresCase(Value value) {
@@ -215,9 +229,23 @@ public final class MappingLimitations {
         return List.copyOf(warnings);
     }
 
-    /** Returns whether several keys may denote one row. */
+    /** Returns whether the mapping alone suggests that any number of keys may denote one row. */
     public boolean hasAmbiguousKeys(Role role) {
-        return ambiguousKeys.contains(role);
+        return keyEquality(role, Map.of()).collation() == Collation.LOOSE;
+    }
+
+    /** Returns how a role's keys compare, given the types that the database has reported by {@code table.column}. */
+    public KeyEquality keyEquality(Role role, Map<String, ColumnType> columns) {
+        return ambiguousKeys.contains(role)
+                ? KeyEquality.LOOSE
+                : textKeys.getOrDefault(role, Map.of()).entrySet().stream()
+                        .map(part -> KeyEquality.of(
+                                columns.getOrDefault(part.getKey(), ColumnType.UNKNOWN), part.getValue()))
+                        .reduce(KeyEquality.EXACT, KeyEquality::or);
+    }
+
+    boolean hasTextKeyIn(String table) {
+        return textKeyTables.contains(table);
     }
 
     /** Returns whether the role's state may depend on the JDBC time zone. */

@@ -147,10 +147,14 @@ public interface WrittenStateCheck {
                         .anyMatch(each -> each.getCustomRead() != null || each.getCustomWrite() != null)) {
             return (state, columns) -> false;
         }
+        String name = columnName(value, entity);
         boolean writesNulls = !entity.useDynamicInsert();
         WrittenStateCheck present = value instanceof BasicValue basic ? ofBasic(basic, entity) : ofReference(value);
         return (state, columns) -> state == null
                 ? writesNulls
+                        && !columns.getOrDefault(name, ColumnType.UNKNOWN)
+                                .traits()
+                                .contains(ColumnType.Trait.REPLACES_NULL)
                 : LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(state) || present.isExact(state, columns);
     }
 

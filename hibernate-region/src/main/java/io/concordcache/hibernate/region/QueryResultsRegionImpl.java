@@ -46,7 +46,10 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                             "Queries that select a JSON, XML or struct embeddable read the database, because Hibernate cannot read one from the query cache");
             return false;
         }
-        return tag.isAvailable() && isUsable() && !SessionInternals.readsHistory(session);
+        return tag.isAvailable()
+                && context().database().visibility().isSharedQuery(query == null ? null : query.statement())
+                && isUsable()
+                && !SessionInternals.readsHistory(session);
     }
 
     private Bytes key(Object key, SharedSessionContractImplementor session) {

@@ -5,6 +5,7 @@ import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Cascade;
 import io.concordcache.hibernate.mapping.CascadeGraph;
+import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.KeySource;
@@ -62,18 +63,18 @@ public final class ClearReport {
     }
 
     private void add(Role role, String write, String remedy) {
-        if (mapping.signature(role) != null) {
+        if (mapping.signature(role) != null && !context.database().visibility().isKnownToDiffer(role)) {
             roles.computeIfAbsent(write + ". " + remedy, first -> new TreeSet<>())
                     .add(role.label());
         }
     }
 
     private void checkKeys(Role role) {
-        if (mapping.limitations().hasAmbiguousKeys(role) && !hasGeneratedUuids(role)) {
+        if (context.database().roles().keyEquality(role).collation() == Collation.LOOSE && !hasGeneratedUuids(role)) {
             add(
                     role,
                     "each change, because keys may differ in Java but not in the database, by case, scale or time zone",
-                    "Use an integer, UUID or Instant, or declare a case-sensitive collation with @Collate");
+                    "Use an integer, UUID or Instant, or give the column a case-sensitive collation, as with @Collate");
         }
     }
 

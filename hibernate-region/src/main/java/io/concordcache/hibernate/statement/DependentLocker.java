@@ -104,7 +104,7 @@ final class DependentLocker {
     }
 
     private void lockChange() {
-        Set<String> updated = write.updatedAmong(dependency.columns());
+        Set<String> updated = context.firesTrigger(write, dependency) ? null : write.updatedAmong(dependency.columns());
         if ((updated != null && updated.isEmpty()) || lockIfNewRow()) {
             return;
         }

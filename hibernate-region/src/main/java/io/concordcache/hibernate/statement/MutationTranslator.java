@@ -15,6 +15,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -100,16 +102,11 @@ final class MutationTranslator {
 
     private RowWrite update(EntityRow entity, RowSet rows, Set<String> written, RowValues assigned) {
         Set<String> columns = new HashSet<>(table.generated());
-        DatabaseSchema schema = context.database().schema();
-        if (schema != null) {
-            schema.computed().getOrDefault(table.name(), Set.of()).stream()
-                    .filter(column -> !table.rowKey().contains(column))
-                    .forEach(columns::add);
-        }
+        List<String> computed = computed();
+        columns.addAll(computed);
         columns.addAll(written);
-        RowValues known = bound != null
-                ? assigned
-                : assigned.filter(column -> !table.generated().contains(column));
+        RowValues known = assigned.filter(column -> !computed.contains(column)
+                && (bound != null || !table.generated().contains(column)));
         Set<String> opaque = new HashSet<>(columns);
         opaque.removeAll(known.columns());
         if (!written.isEmpty() && !entity.isManagedWithVersion()) {
@@ -127,13 +124,19 @@ final class MutationTranslator {
 
     private RowWrite ofCollection(CollectionPersister collection) {
         Set<String> joinColumns = context.mapping().joinColumns(collection.getRole());
-        TableChange change =
-                new TableChange(table.name(), joinColumns == null ? mutation.type() : MutationType.UPDATE, joinColumns);
+        List<String> computed = joinColumns == null ? List.of() : computed();
+        TableChange change = joinColumns == null
+                ? new TableChange(table.name(), mutation.type(), null)
+                : new TableChange(
+                        table.name(),
+                        MutationType.UPDATE,
+                        Stream.concat(joinColumns.stream(), computed.stream()).collect(Collectors.toSet()));
         RowValues assigned = assigned();
         Set<String> opaque = new HashSet<>(
                 bound == null || change.type() == MutationType.INSERT
                         ? table.columns()
                         : normalize(bound.assigned()).columns());
+        opaque.addAll(computed);
         opaque.removeAll(assigned.columns());
         RowValues where = restrictions();
         return new RowWrite(
@@ -171,6 +174,16 @@ final class MutationTranslator {
                 context.mapping().entity(persister.getEntityName()).layout(),
                 table,
                 instance);
+    }
+
+    /** Returns the columns that the database sets in an update. */
+    private List<String> computed() {
+        DatabaseSchema schema = context.database().schema();
+        return schema == null
+                ? List.of()
+                : schema.computed().getOrDefault(table.name(), Set.of()).stream()
+                        .filter(column -> !table.rowKey().contains(column))
+                        .toList();
     }
 
     private List<String> defaulted() {

@@ -106,6 +106,9 @@ final class OwnEntryLocker {
         EntityEntry entry = instance == null
                 ? null
                 : write.session().getPersistenceContextInternal().getEntry(instance);
+        if (entry != null && mutation.type() == MutationType.UPDATE) {
+            lockIfSetByDatabase(write, role, entry);
+        }
         if (entry == null
                 || mutation.type() == MutationType.INSERT
                 || entity.isVersioned()
@@ -136,6 +139,23 @@ final class OwnEntryLocker {
                         since,
                         () -> write.locks().lockPart(entries.handle(), RoleLock.storedSince(since)));
         return true;
+    }
+
+    /** A trigger may change a natural id that Hibernate takes for unchanged. */
+    private void lockIfSetByDatabase(WriteContext write, Role role, EntityEntry entry) {
+        Object[] state = entry.getLoadedState();
+        if (state != null && context.database().roles().isRewritten(role, MutationType.UPDATE)) {
+            EntityPersister entity = entry.getPersister();
+            Object loaded = entity.getNaturalIdMapping().extractNaturalIdFromEntityState(state);
+            if (loaded != null && entity.getNaturalIdMapping().isMutable()) {
+                write.invalidator(role)
+                        .lockId(
+                                write.session(),
+                                context.keys()
+                                        .ofNaturalId(loaded, entity, write.session())
+                                        .parts());
+            }
+        }
     }
 
     /** Returns whether an insert may take the key of a row that plain SQL has deleted, and that is still cached. */

@@ -156,7 +156,9 @@ public final class StatementInvalidator implements StatementListener {
                         mutation.statements().values(sqlName))
                 .translate()) {
             unreported.stream()
-                    .filter(each -> each.isAffectedBy(rows.change()) || ownEntries.mayReuseKey(each, rows.type()))
+                    .filter(each -> each.isAffectedBy(rows.change())
+                            || write.firesTrigger(rows, each)
+                            || ownEntries.mayReuseKey(each, rows.type()))
                     .forEach(each -> new DependentLocker(write, rows, each).lock());
             if (known != null) {
                 lockCascades(write, rows, known.graph);

@@ -3,9 +3,11 @@ package io.concordcache.hibernate.statement;
 import io.concordcache.hibernate.access.DomainAccess;
 import io.concordcache.hibernate.access.RoleInvalidator;
 import io.concordcache.hibernate.compat.Mutation;
+import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.database.DatabaseSchema;
 import io.concordcache.hibernate.database.RowSelector;
 import io.concordcache.hibernate.database.RowValues;
+import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.KeyShape;
 import io.concordcache.hibernate.mapping.MappedTable;
 import io.concordcache.hibernate.mapping.Role;
@@ -159,5 +161,13 @@ record WriteContext(
                 cache.mapping().graph().dependenciesOn(table.name()).stream()
                         .flatMap(each -> Stream.ofNullable(each.keys()))
                         .flatMap(keys -> keys.columns().stream()));
+    }
+
+    /** A trigger may change an entity's columns when a collection or another entity updates others in its row. */
+    boolean firesTrigger(RowWrite rows, Dependency reader) {
+        return rows.type() == MutationType.UPDATE
+                && reader.isPerEntry()
+                && reader.role().kind() == Role.Kind.ENTITY
+                && cache.database().roles().isRewritten(reader.role(), MutationType.UPDATE);
     }
 }

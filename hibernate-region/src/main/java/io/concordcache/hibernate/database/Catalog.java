@@ -1,0 +1,38 @@
+package io.concordcache.hibernate.database;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A source of metadata, for one reading of the schema on one connection. */
+interface Catalog {
+    /** A name as the database stores it. A null qualifier matches any. */
+    record TableName(@Nullable String catalog, @Nullable String schema, String name) {}
+
+    /** What a foreign key does to the referring rows. */
+    enum Action {
+        NONE,
+        CASCADE,
+        SET_NULL,
+        SET_DEFAULT
+    }
+
+    /** @param name tells the keys of a table apart; empty if the key has none */
+    record ForeignKey(String name, TableName parent, Action onUpdate, Action onDelete) {}
+
+    /** One column of a foreign key. */
+    record Link(ForeignKey key, String column, String referenced) {}
+
+    /** Fills in the description of each table that exists. */
+    void describe(Map<TableName, TableDescription> tables) throws SQLException;
+
+    /** Returns the foreign keys of a table, mapped or not. May omit those without an action. */
+    List<Link> foreignKeys(TableName table) throws SQLException;
+
+    /** Returns {@link DatabaseSchema#restricted}. */
+    default Set<String> restricted() throws SQLException {
+        return Set.of();
+    }
+}

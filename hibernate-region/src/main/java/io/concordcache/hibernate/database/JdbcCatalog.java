@@ -1,0 +1,135 @@
+package io.concordcache.hibernate.database;
+
+import io.concordcache.hibernate.mapping.Collation;
+import io.concordcache.hibernate.mapping.ColumnType;
+import io.concordcache.hibernate.mapping.SqlNames;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Reads JDBC metadata, with calls for each table. It tells nothing about triggers or row-level security. */
+final class JdbcCatalog implements Catalog {
+    /** The position of {@code IS_GENERATEDCOLUMN}, which old drivers lack. */
+    private static final int IS_GENERATED = 24;
+
+    /** On PostgreSQL, a refused select would abort the application's transaction. */
+    private static final String UNREADABLE =
+            "select relname from pg_catalog.pg_class where relkind in ('r', 'p', 'v', 'm', 'f') group by relname"
+                    + " having not bool_or(has_schema_privilege(relnamespace, 'usage'))"
+                    + " or bool_or(has_schema_privilege(relnamespace, 'usage') and (not has_table_privilege(oid, 'select') or relrowsecurity))";
+
+    private final Connection connection;
+    private final DatabaseMetaData database;
+    private final Map<@Nullable String, Set<String>> tablesByCatalog = new HashMap<>();
+
+    JdbcCatalog(Connection connection) throws SQLException {
+        this.connection = connection;
+        database = connection.getMetaData();
+    }
+
+    @Override
+    public void describe(Map<TableName, TableDescription> tables) throws SQLException {
+        for (Map.Entry<TableName, TableDescription> each : tables.entrySet()) {
+            if (each.getValue().needsColumns) {
+                readColumns(each.getKey(), each.getValue());
+            } else {
+                each.getValue().exists |= exists(each.getKey());
+            }
+        }
+        if (database.getDatabaseProductName().equals("PostgreSQL")) {
+            Set<String> unreadable = new HashSet<>();
+            Connections.forEachRow(connection, UNREADABLE, List.of(), row -> unreadable.add(row.getString(1)));
+            tables.forEach((name, table) -> table.isUnreadable |= unreadable.contains(name.name()));
+        }
+    }
+
+    private boolean exists(TableName table) throws SQLException {
+        Set<String> names = tablesByCatalog.get(table.catalog());
+        if (names == null) {
+            names = new HashSet<>();
+            try (ResultSet found = database.getTables(table.catalog(), null, "%", null)) {
+                while (found.next()) {
+                    names.add(SqlNames.normalize(found.getString("TABLE_NAME")));
+                }
+            }
+            tablesByCatalog.put(table.catalog(), names);
+        }
+        return names.contains(SqlNames.normalize(table.name()));
+    }
+
+    private void readColumns(TableName name, TableDescription table) throws SQLException {
+        try (ResultSet found = database.getColumns(name.catalog(), name.schema(), name.name(), "%")) {
+            while (found.next()) {
+                if (!found.getString("TABLE_NAME").equalsIgnoreCase(name.name())) {
+                    continue; // an underscore in the pattern matches any character
+                }
+                table.exists = true;
+                String column = SqlNames.normalize(found.getString("COLUMN_NAME"));
+                int code = found.getInt("DATA_TYPE");
+                Collation collation =
+                        "VARCHAR_IGNORECASE".equals(found.getString("TYPE_NAME")) ? Collation.LOOSE : null;
+                table.addColumn(
+                        column,
+                        new ColumnType(
+                                code,
+                                found.getInt("COLUMN_SIZE"),
+                                found.getInt("DECIMAL_DIGITS"),
+                                collation,
+                                Set.of()));
+                boolean hasDefault = !Objects.toString(found.getString("COLUMN_DEF"), "null")
+                        .strip()
+                        .equalsIgnoreCase("null");
+                if (hasDefault) {
+                    table.defaulted.add(column);
+                }
+                // MySQL also calls a column with a default expression generated.
+                if (!(hasDefault && database.getDatabaseProductName().equals("MySQL"))
+                        && found.getMetaData().getColumnCount() >= IS_GENERATED
+                        && "YES".equals(found.getString(IS_GENERATED))) {
+                    table.generated.add(column);
+                }
+            }
+        }
+    }
+
+    @Override
+    public List<Link> foreignKeys(TableName table) throws SQLException {
+        List<Link> links = new ArrayList<>();
+        try (ResultSet keys = database.getImportedKeys(table.catalog(), table.schema(), table.name())) {
+            while (keys.next()) {
+                TableName parent = new TableName(
+                        keys.getString("PKTABLE_CAT"), keys.getString("PKTABLE_SCHEM"), keys.getString("PKTABLE_NAME"));
+                String name = Objects.toString(keys.getString("FK_NAME"), "");
+                ForeignKey key = new ForeignKey(
+                        name.isEmpty() ? "" : keys.getString("FKTABLE_SCHEM") + "." + name,
+                        parent,
+                        action(keys, "UPDATE_RULE"),
+                        action(keys, "DELETE_RULE"));
+                links.add(new Link(key, keys.getString("FKCOLUMN_NAME"), keys.getString("PKCOLUMN_NAME")));
+            }
+        }
+        return links;
+    }
+
+    private static Action action(ResultSet key, String column) throws SQLException {
+        int rule = key.getInt(column);
+        if (key.wasNull()) {
+            return Action.NONE; // Oracle has no update rules
+        }
+        return switch (rule) {
+            case DatabaseMetaData.importedKeyCascade -> Action.CASCADE;
+            case DatabaseMetaData.importedKeySetNull -> Action.SET_NULL;
+            case DatabaseMetaData.importedKeySetDefault -> Action.SET_DEFAULT;
+            default -> Action.NONE;
+        };
+    }
+}

@@ -1,0 +1,238 @@
+package io.concordcache.hibernate.database;
+
+import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.mapping.SqlNames;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the {@code information_schema} of MySQL or MariaDB, with five statements for each database that has mapped tables or cascades into them. Results
+ * are joined here, because MariaDB's views have no indexes.
+ */
+final class MysqlCatalog implements Catalog {
+    private static final int MICRO_DIGITS = 6;
+
+    private static final String TABLES =
+            "select table_name, table_schema, table_type from information_schema.tables where table_schema = ? and table_name";
+    private static final String COLUMNS = """
+            select table_name, column_name, data_type, character_maximum_length, numeric_precision, numeric_scale,
+                   datetime_precision, collation_name, is_nullable, column_default, extra
+            from information_schema.columns where table_schema = ? and table_name""";
+
+    /** A trigger cannot write its own table, so only one that runs before the write can change the row. */
+    private static final String TRIGGERS = """
+            select event_object_table, event_manipulation, action_statement from information_schema.triggers
+            where action_timing = 'BEFORE' and event_object_schema = ? and event_object_table""";
+
+    private static final String RULES =
+            "select table_name, constraint_name, update_rule, delete_rule from information_schema.referential_constraints where constraint_schema = ?";
+    private static final String KEY_COLUMNS = """
+            select table_name, constraint_name, referenced_table_schema, referenced_table_name, column_name, referenced_column_name
+            from information_schema.key_column_usage where table_schema = ? and referenced_table_name is not null""";
+
+    private interface TableRowHandler {
+        void accept(TableDescription table, ResultSet row) throws SQLException;
+    }
+
+    /** @param rules as in a table's definition; null if they are hidden */
+    private record KeyPart(
+            String key,
+            TableName parent,
+            String column,
+            String referenced,
+            @Nullable String rules) {}
+
+    private final Connection connection;
+    private final int timeDigits;
+    private final Map<TableName, List<String>> databasesOfTables = new HashMap<>();
+    private final Map<String, Map<String, List<KeyPart>>> keysByDatabase = new HashMap<>();
+    private @Nullable String current;
+    private boolean ignoresCase;
+    private boolean isMariadb;
+
+    MysqlCatalog(Connection connection) throws SQLException {
+        this.connection = connection;
+        DatabaseMetaData driver = connection.getMetaData();
+        // MySQL's driver takes MariaDB 10 for MySQL 5.5.
+        timeDigits = driver.getDatabaseProductVersion().startsWith("5.5.")
+                        || String.valueOf(driver.getURL()).matches("(?i).*sendFractionalSeconds\\w*=false.*")
+                ? 0
+                : MICRO_DIGITS;
+    }
+
+    @Override
+    public void describe(Map<TableName, TableDescription> tables) throws SQLException {
+        Connections.forEachRow(connection, "select database(), @@lower_case_table_names, version()", List.of(), row -> {
+            current = row.getString(1);
+            ignoresCase = row.getInt(2) != 0;
+            isMariadb = row.getString(3).contains("MariaDB");
+        });
+        MysqlGrants grants = new MysqlGrants();
+        if (!isMariadb) { // which shows triggers to all who can fire them
+            Connections.forEachRow(connection, "show grants", List.of(), row -> grants.add(row.getString(1)));
+        }
+        List<String> defaults = defaultDatabases();
+        Map<String, Map<String, TableDescription>> byDatabase = new HashMap<>();
+        tables.forEach((name, table) -> {
+            String catalog = name.catalog();
+            // A driver that calls databases schemas reports no catalog, or this one.
+            List<String> databases =
+                    catalog == null || catalog.isEmpty() || catalog.equals("def") ? defaults : List.of(catalog);
+            databasesOfTables.put(name, databases);
+            databases.forEach(each ->
+                    byDatabase.computeIfAbsent(each, first -> new HashMap<>()).put(fold(name.name()), table));
+        });
+        for (Map.Entry<String, Map<String, TableDescription>> each : byDatabase.entrySet()) {
+            describeDatabase(each.getKey(), each.getValue(), grants);
+        }
+    }
+
+    /** Without a current database, each tenant may select its own. */
+    private List<String> defaultDatabases() throws SQLException {
+        if (current != null) {
+            return List.of(current);
+        }
+        List<String> all = new ArrayList<>();
+        Connections.forEachRow(
+                connection,
+                "select schema_name from information_schema.schemata",
+                List.of(),
+                row -> all.add(row.getString(1)));
+        all.removeAll(List.of("information_schema", "performance_schema", "mysql", "sys"));
+        return all;
+    }
+
+    private void describeDatabase(String database, Map<String, TableDescription> tables, MysqlGrants grants)
+            throws SQLException {
+        query(TABLES, database, tables, (table, row) -> {
+            table.exists = true;
+            boolean isView = row.getString(3).equals("VIEW");
+            table.hidesTriggers |=
+                    !isView && !isMariadb && !grants.showsTriggers(fold(row.getString(2)), fold(row.getString(1)));
+            if (isView || table.hidesTriggers) {
+                table.addUnknownTriggers();
+            }
+        });
+        tables.values().removeIf(table -> !table.exists || !table.needsColumns);
+        query(COLUMNS, database, tables, this::addColumn);
+        query(TRIGGERS, database, tables, (table, row) -> {
+            for (MutationType event : List.of(MutationType.INSERT, MutationType.UPDATE)) {
+                if (row.getString(2).contains(event.name())) {
+                    table.addTrigger(event, TriggerBody.of(row.getString(3)));
+                }
+            }
+        });
+    }
+
+    /** @param sql selects the table's name first, and ends with that column */
+    private void query(String sql, String database, Map<String, TableDescription> tables, TableRowHandler handler)
+            throws SQLException {
+        if (tables.isEmpty()) {
+            return;
+        }
+        List<String> parameters =
+                Stream.concat(Stream.of(database), tables.keySet().stream()).toList();
+        Connections.forEachRow(connection, sql + " in (?" + ",?".repeat(tables.size() - 1) + ")", parameters, row -> {
+            TableDescription table = tables.get(fold(row.getString(1)));
+            if (table != null) {
+                handler.accept(table, row);
+            }
+        });
+    }
+
+    private void addColumn(TableDescription table, ResultSet row) throws SQLException {
+        String column = SqlNames.normalize(row.getString("column_name"));
+        table.addColumn(column, MysqlTypes.of(row, timeDigits));
+        if (!Objects.toString(row.getString("column_default"), "null").equalsIgnoreCase("null")) {
+            table.defaulted.add(column);
+        }
+        String extra = Objects.toString(row.getString("extra"), "").toLowerCase(Locale.ROOT);
+        if (extra.contains(" generated")) {
+            table.generated.add(column);
+        }
+        if (extra.contains("on update")) {
+            table.updated.add(column);
+        }
+    }
+
+    @Override
+    public List<Link> foreignKeys(TableName table) throws SQLException {
+        List<Link> links = new ArrayList<>();
+        for (String database : databasesOfTables.getOrDefault(table, List.of(String.valueOf(table.catalog())))) {
+            List<KeyPart> parts = keysIn(database).getOrDefault(fold(table.name()), List.of());
+            List<String> definition = parts.stream().anyMatch(part -> part.rules == null)
+                    ? definition(database, table.name())
+                    : List.of();
+            for (KeyPart part : parts) {
+                String rules = part.rules != null
+                        ? part.rules
+                        : definition.stream()
+                                .filter(line -> line.contains("CONSTRAINT " + part.key + " FOREIGN KEY"))
+                                .collect(Collectors.joining());
+                ForeignKey key = new ForeignKey(
+                        database + "." + part.key, part.parent, action(rules, "UPDATE"), action(rules, "DELETE"));
+                links.add(new Link(key, part.column, part.referenced));
+            }
+        }
+        return links;
+    }
+
+    private Map<String, List<KeyPart>> keysIn(String database) throws SQLException {
+        Map<String, List<KeyPart>> known = keysByDatabase.get(database);
+        if (known != null) {
+            return known;
+        }
+        Map<List<String>, String> rules = new HashMap<>();
+        Connections.forEachRow(
+                connection,
+                RULES,
+                List.of(database),
+                row -> rules.put(
+                        List.of(row.getString(1), row.getString(2)),
+                        "ON UPDATE " + row.getString(3) + " ON DELETE " + row.getString(4)));
+        Map<String, List<KeyPart>> keys = new HashMap<>();
+        Connections.forEachRow(connection, KEY_COLUMNS, List.of(database), row -> {
+            TableName parent = new TableName(row.getString(3), null, row.getString(4));
+            String ofKey = rules.get(List.of(row.getString(1), row.getString(2)));
+            keys.computeIfAbsent(fold(row.getString(1)), first -> new ArrayList<>())
+                    .add(new KeyPart(row.getString(2), parent, row.getString(5), row.getString(6), ofKey));
+        });
+        keysByDatabase.put(database, keys);
+        return keys;
+    }
+
+    /** Returns the lines without quotes. MariaDB shows the rules nowhere else, unless the user may write to the whole database. */
+    private List<String> definition(String database, String table) throws SQLException {
+        List<String> lines = new ArrayList<>();
+        String sql = "show create table `" + database.replace("`", "``") + "`.`" + table.replace("`", "``") + "`";
+        Connections.forEachRow(
+                connection,
+                sql,
+                List.of(),
+                row -> row.getString(2).replaceAll("[`\"]", "").lines().forEach(lines::add));
+        return lines;
+    }
+
+    private static Action action(String rules, String event) {
+        return Stream.of(Action.values())
+                .filter(action ->
+                        rules.contains("ON " + event + " " + action.name().replace('_', ' ')))
+                .findFirst()
+                .orElse(Action.NONE);
+    }
+
+    private String fold(String name) {
+        return ignoresCase ? name.toLowerCase(Locale.ROOT) : name;
+    }
+}

@@ -1,0 +1,256 @@
+package io.concordcache.hibernate.database;
+
+import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.mapping.Collation;
+import io.concordcache.hibernate.mapping.SqlNames;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads {@code pg_catalog} with five statements, which need no privileges and run on a standby. */
+final class PostgresqlSystemCatalog implements Catalog {
+    static final int FIRST_VERSION = 12;
+
+    /** The cast shortens a long name as the parser does. */
+    private static final String TABLES = """
+            select w.position, c.oid, n.nspname, c.relkind = 'v', has_schema_privilege(n.oid, 'usage'),
+                   has_table_privilege(c.oid, 'select') and not c.relrowsecurity, c.relname
+            from unnest(?::text[], ?::text[]) with ordinality w(nspname, relname, position)
+            join pg_catalog.pg_class c on c.relname = w.relname::name
+            join pg_catalog.pg_namespace n on n.oid = c.relnamespace and (w.nspname is null or n.nspname = w.nspname::name)
+            where c.relkind in ('r', 'p', 'v', 'm', 'f') and c.relpersistence <> 't'
+            """;
+
+    /** A domain has the output function of its base type. */
+    private static final String COLUMNS = """
+            select distinct w.position, a.attname, p.proname, greatest(a.atttypmod, t.typtypmod), o.collisdeterministic is false,
+                   a.atthasdef or t.typdefault is not null, a.attgenerated <> ''
+            from unnest(?::int[], ?::bigint[]) w(position, id)
+            join pg_catalog.pg_attribute a on a.attrelid = w.id::oid and a.attnum > 0 and not a.attisdropped
+            join pg_catalog.pg_type t on t.oid = a.atttypid
+            join pg_catalog.pg_proc p on p.oid = t.typoutput
+            left join pg_catalog.pg_collation o on o.oid = a.attcollation
+            """;
+
+    /**
+     * Triggers and rules, with whether an insert and an update fire them. The bits of {@code tgtype} are 1 for each row, 2 before, 4 insert and 16 update.
+     * An update that moves a row to another partition inserts it there.
+     */
+    private static final String TRIGGERS = """
+            with recursive tree(position, id, is_part) as (
+                select w.position, w.id::oid, false from unnest(?::int[], ?::bigint[]) w(position, id)
+                union select tree.position, i.inhrelid, true from tree join pg_catalog.pg_inherits i on i.inhparent = tree.id)
+            select tree.position, g.tgtype & 4 > 0, g.tgtype & 16 > 0 or (is_part and g.tgtype & 4 > 0),
+                   case when g.tgtype & 3 = 3 and l.lanname = 'plpgsql' then p.prosrc end
+            from tree
+            join pg_catalog.pg_trigger g on g.tgrelid = tree.id and not g.tgisinternal and g.tgenabled in ('O', 'A')
+            join pg_catalog.pg_proc p on p.oid = g.tgfoid and p.proname <> 'concord_record_change'
+            join pg_catalog.pg_language l on l.oid = p.prolang
+            union
+            select tree.position, r.ev_type = '3', r.ev_type = '2', null
+            from tree join pg_catalog.pg_rewrite r on r.ev_class = tree.id and r.ev_enabled in ('O', 'A') and not is_part
+            """;
+
+    /** A key that only a partition declares also counts for the partitioned table. */
+    private static final String FOREIGN_KEYS = """
+            select cn.nspname, c.relname, k.oid, pn.nspname, p.relname, k.confupdtype, k.confdeltype, ca.attname, pa.attname
+            from pg_catalog.pg_constraint k
+            cross join lateral (values (k.conrelid), (case when k.conparentid = 0 then pg_partition_root(k.conrelid)::oid end)) child(id)
+            cross join lateral unnest(k.conkey, k.confkey) link(own, referenced)
+            join pg_catalog.pg_class c on c.oid = child.id
+            join pg_catalog.pg_namespace cn on cn.oid = c.relnamespace
+            join pg_catalog.pg_class p on p.oid = k.confrelid
+            join pg_catalog.pg_namespace pn on pn.oid = p.relnamespace
+            join pg_catalog.pg_attribute ca on ca.attrelid = k.conrelid and ca.attnum = link.own
+            join pg_catalog.pg_attribute pa on pa.attrelid = k.confrelid and pa.attnum = link.referenced
+            where k.contype = 'f' and (k.confupdtype in ('c', 'n', 'd') or k.confdeltype in ('c', 'n', 'd'))
+            """;
+
+    /**
+     * A table is read as the owner of the view that names it, unless that is a security invoker. A role sees all rows if one of its policies is
+     * {@code true}, and none is restrictive.
+     */
+    private static final String RESTRICTED = """
+            with recursive reader(id, source, role) as (
+                select oid, oid, current_user::name collate "C" from pg_catalog.pg_class where relrowsecurity
+                union
+                select v.oid, reader.source,
+                       case when reader.id <> reader.source or v.reloptions::text ~* 'security_invoker=(t|y|on|1)' then reader.role
+                            else pg_get_userbyid(v.relowner) end
+                from reader
+                join pg_catalog.pg_depend d on d.refobjid = reader.id
+                     and d.refclassid = 'pg_catalog.pg_class'::regclass and d.classid = 'pg_catalog.pg_rewrite'::regclass
+                join pg_catalog.pg_rewrite w on w.oid = d.objid and w.ev_type = '1'
+                join pg_catalog.pg_class v on v.oid = w.ev_class and v.relkind = 'v')
+            select n.nspname, c.relname, pg_table_is_visible(c.oid)
+            from reader
+            join pg_catalog.pg_class t on t.oid = reader.source
+            join pg_catalog.pg_roles r on r.rolname = reader.role
+            join pg_catalog.pg_class c on c.oid = reader.id
+            join pg_catalog.pg_namespace n on n.oid = c.relnamespace
+            where not r.rolsuper and not r.rolbypassrls and (t.relforcerowsecurity or not pg_has_role(r.oid, t.relowner, 'usage'))
+              and (select bool_and(p.polpermissive) and bool_or(pg_get_expr(p.polqual, p.polrelid) = 'true')
+                   from pg_catalog.pg_policy p
+                   where p.polrelid = t.oid and p.polcmd in ('r', '*')
+                     and exists (select from unnest(p.polroles) g where g = 0 or pg_has_role(r.oid, g, 'usage'))) is not true
+            """;
+
+    /** @param index that of the wanted table */
+    private record Relation(int index, long oid, String schema, boolean isView, boolean isUsable, boolean isReadable) {}
+
+    private final Connection connection;
+    private final @Nullable SearchPath path;
+    private final Map<String, String> mappedNames = new HashMap<>();
+    private @Nullable Map<TableName, List<Link>> links;
+
+    /** @param path that of the pool's connections; null if each tenant may have its own */
+    PostgresqlSystemCatalog(Connection connection, @Nullable SearchPath path) {
+        this.connection = connection;
+        this.path = path;
+    }
+
+    @Override
+    public void describe(Map<TableName, TableDescription> tables) throws SQLException {
+        List<TableName> names = List.copyOf(tables.keySet());
+        List<TableDescription> descriptions = List.copyOf(tables.values());
+        Map<Integer, List<Relation>> found = new HashMap<>();
+        Connections.forEachRow(
+                connection,
+                TABLES,
+                List.of(
+                        connection.createArrayOf(
+                                "text", names.stream().map(TableName::schema).toArray()),
+                        connection.createArrayOf(
+                                "text", names.stream().map(TableName::name).toArray())),
+                row -> {
+                    int index = row.getInt(1) - 1;
+                    mappedNames.put(row.getString(7), names.get(index).name());
+                    found.computeIfAbsent(index, first -> new ArrayList<>())
+                            .add(new Relation(
+                                    index,
+                                    row.getLong(2),
+                                    row.getString(3),
+                                    row.getBoolean(4),
+                                    row.getBoolean(5),
+                                    row.getBoolean(6)));
+                });
+        List<Relation> detailed = new ArrayList<>();
+        found.forEach((index, candidates) -> {
+            TableDescription table = descriptions.get(index);
+            table.exists = true;
+            for (Relation each : choose(names.get(index), table, candidates)) {
+                table.isUnreadable |= !each.isUsable || !each.isReadable;
+                if (each.isView) {
+                    table.addUnknownTriggers();
+                }
+                if (table.needsColumns) {
+                    detailed.add(each);
+                }
+            }
+        });
+        if (!detailed.isEmpty()) {
+            List<?> ids = List.of(
+                    connection.createArrayOf(
+                            "int4", detailed.stream().map(Relation::index).toArray()),
+                    connection.createArrayOf(
+                            "int8", detailed.stream().map(Relation::oid).toArray()));
+            Connections.forEachRow(connection, COLUMNS, ids, row -> addColumn(descriptions.get(row.getInt(1)), row));
+            Connections.forEachRow(connection, TRIGGERS, ids, row -> addTrigger(descriptions.get(row.getInt(1)), row));
+        }
+    }
+
+    /** Returns those of the tables with one name that the application may mean. */
+    private List<Relation> choose(TableName name, TableDescription table, List<Relation> all) {
+        List<Relation> usable = all.stream().filter(Relation::isUsable).toList();
+        List<Relation> candidates = usable.isEmpty() ? all : usable;
+        if (name.schema() != null || path == null) {
+            return candidates;
+        }
+        candidates.forEach(each -> table.schemas.add(each.schema));
+        String home = path.resolve(table.schemas);
+        table.isOutsidePath = home == null;
+        return candidates.stream()
+                .filter(each -> home == null || each.schema.equals(home))
+                .toList();
+    }
+
+    private static void addColumn(TableDescription table, ResultSet row) throws SQLException {
+        String column = SqlNames.normalize(row.getString(2));
+        table.addColumn(
+                column,
+                PostgresqlTypes.of(
+                        row.getString(3), row.getInt(4), row.getBoolean(5) ? Collation.LOOSE : Collation.EXACT));
+        if (row.getBoolean(6)) {
+            table.defaulted.add(column);
+        }
+        if (row.getBoolean(7)) {
+            table.generated.add(column);
+        }
+    }
+
+    private static void addTrigger(TableDescription table, ResultSet row) throws SQLException {
+        TriggerBody body = TriggerBody.of(row.getString(4));
+        if (row.getBoolean(2)) {
+            table.addTrigger(MutationType.INSERT, body);
+        }
+        if (row.getBoolean(3)) {
+            table.addTrigger(MutationType.UPDATE, body);
+        }
+    }
+
+    @Override
+    public List<Link> foreignKeys(TableName table) throws SQLException {
+        if (links == null) {
+            Map<TableName, List<Link>> all = new HashMap<>();
+
+            Connections.forEachRow(connection, FOREIGN_KEYS, List.of(), row -> {
+                String child = mappedName(row.getString(2));
+                TableName parent = new TableName(null, row.getString(4), mappedName(row.getString(5)));
+                Link link = new Link(
+                        new ForeignKey(row.getString(3), parent, action(row.getString(6)), action(row.getString(7))),
+                        row.getString(8),
+                        row.getString(9));
+                Stream.of(new TableName(null, row.getString(1), child), new TableName(null, null, child))
+                        .forEach(name -> all.computeIfAbsent(name, first -> new ArrayList<>())
+                                .add(link));
+            });
+            links = all;
+        }
+        return links.getOrDefault(new TableName(null, table.schema(), table.name()), List.of());
+    }
+
+    private static Action action(String code) {
+        return switch (code) {
+            case "c" -> Action.CASCADE;
+            case "n" -> Action.SET_NULL;
+            case "d" -> Action.SET_DEFAULT;
+            default -> Action.NONE;
+        };
+    }
+
+    @Override
+    public Set<String> restricted() throws SQLException {
+        Set<String> names = new HashSet<>();
+        Connections.forEachRow(connection, RESTRICTED, List.of(), row -> {
+            String name = mappedName(row.getString(2));
+            names.add(SqlNames.qualified(row.getString(1) + "." + name));
+            if (row.getBoolean(3)) {
+                names.add(SqlNames.normalize(name));
+            }
+        });
+        return names;
+    }
+
+    /** The two differ if the database has shortened the name. */
+    private String mappedName(String stored) {
+        return mappedNames.getOrDefault(stored, stored);
+    }
+}

@@ -1,0 +1,73 @@
+package io.concordcache.hibernate.database;
+
+import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Dependency;
+import io.concordcache.hibernate.mapping.KeyEquality;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.mapping.SqlNames;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.metamodel.mapping.ModelPart;
+import org.hibernate.persister.entity.EntityPersister;
+
+/** What a schema means for the keys and the written state of the cached roles. Immutable. */
+public final class RoleTraits {
+    private final Map<Role, KeyEquality> keys = new HashMap<>();
+    private final Set<Role> setOnInsert = new HashSet<>();
+    private final Set<Role> setOnUpdate = new HashSet<>();
+    private final Set<String> withHiddenTriggers = new TreeSet<>();
+
+    RoleTraits(DatabaseSchema schema, CacheMapping mapping, SessionFactoryImplementor factory) {
+        mapping.cachedRoles()
+                .forEach(role -> keys.put(role, mapping.limitations().keyEquality(role, schema.columns())));
+        schema.traits()
+                .forEach((table, traits) -> mapping.graph().dependenciesOn(table).stream()
+                        .filter(each -> each.isPerEntry() && each.role().kind() != Role.Kind.COLLECTION)
+                        .forEach(each -> add(
+                                each,
+                                traits,
+                                factory.getMappingMetamodel()
+                                        .getEntityDescriptor(each.role().name()))));
+    }
+
+    private void add(Dependency row, DatabaseSchema.Traits table, EntityPersister entity) {
+        if (missesChange(row, table.setOnInsert(), entity.getInsertGeneratedProperties())) {
+            setOnInsert.add(row.role());
+        }
+        // Hibernate reads nothing back after an update of only the version.
+        if (missesChange(
+                row, table.setOnUpdate(), entity.isVersioned() ? List.of() : entity.getUpdateGeneratedProperties())) {
+            setOnUpdate.add(row.role());
+        }
+        if (table.hidesTriggers()) {
+            withHiddenTriggers.add(row.table());
+        }
+    }
+
+    private static boolean missesChange(Dependency row, Set<String> changed, List<? extends ModelPart> readBack) {
+        Set<String> missed = new HashSet<>(changed);
+        readBack.forEach(part -> part.forEachSelectable(
+                (index, column) -> missed.remove(SqlNames.normalize(column.getSelectionExpression()))));
+        return missed.stream()
+                .anyMatch(column -> column.equals(DatabaseSchema.ANY_COLUMN) || row.readsAll(Set.of(column)));
+    }
+
+    public KeyEquality keyEquality(Role role) {
+        return keys.getOrDefault(role, KeyEquality.EXACT);
+    }
+
+    /** Returns whether the database may set a column of an entity or natural id in an insert or update, without Hibernate's knowledge. */
+    public boolean isRewritten(Role role, MutationType event) {
+        return (event == MutationType.INSERT ? setOnInsert : setOnUpdate).contains(role);
+    }
+
+    Set<String> tablesWithHiddenTriggers() {
+        return withHiddenTriggers;
+    }
+}

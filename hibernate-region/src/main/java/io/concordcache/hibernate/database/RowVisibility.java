@@ -1,0 +1,192 @@
+package io.concordcache.hibernate.database;
+
+import io.concordcache.hibernate.compat.ConnectionObserver;
+import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.raft.log.Log;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.sql.exec.spi.JdbcOperationQuery;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Tells which roles and queries return the same rows on all connections. On PostgreSQL, row-level security and search paths can make them differ, and
+ * without a tenant, cache keys do not tell the connections apart. Thread-safe.
+ */
+public final class RowVisibility {
+    private static final Logger LOG = Log.of(RowVisibility.class);
+    private static final String REMEDY = "Use a CurrentTenantIdentifierResolver, or set " + RegionSettings.PREFIX
+            + "row-level-security=ignore if all sessions see the same rows";
+    private static final int MAX_QUERIES = 2_000;
+
+    /** Asking for the search path costs a round trip, so after this many statements it happens at intervals. */
+    private static final int FIRST_SAMPLES = 32;
+
+    private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * The verdicts for one schema.
+     *
+     * @param differing the tables whose rows depend on the connection
+     * @param duplicated the schemas of the other unqualified tables that exist in several
+     */
+    private record State(
+            DatabaseSchema schema,
+            Set<String> differing,
+            Map<String, Set<String>> duplicated,
+            Map<Role, Boolean> roles,
+            Map<String, Boolean> queries) {
+        boolean sharesAll() {
+            return differing.isEmpty() && schema.unknownTables().isEmpty();
+        }
+
+        boolean shares(Set<String> sources) {
+            return sources.stream()
+                    .noneMatch(each ->
+                            differing.contains(each) || schema.unknownTables().contains(SqlNames.normalize(each)));
+        }
+    }
+
+    private final CacheMapping mapping;
+    private final Set<SearchPath> paths = ConcurrentHashMap.newKeySet();
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
+    private final AtomicLong samples = new AtomicLong();
+    private volatile long nextSampleNanos = System.nanoTime();
+    private volatile boolean isEnabled;
+    private volatile @Nullable SearchPath poolPath;
+    private volatile @Nullable State state;
+
+    RowVisibility(CacheMapping mapping, boolean isEnabled) {
+        this.mapping = mapping;
+        this.isEnabled = isEnabled;
+    }
+
+    /** Returns whether a role may be served and stored; false while one of its tables is unknown. */
+    public boolean isShared(Role role) {
+        State known = state;
+        return !isEnabled
+                || (known != null
+                        && (known.sharesAll()
+                                || known.roles.computeIfAbsent(role, first -> known.shares(mapping.sourcesOf(role)))));
+    }
+
+    public boolean isKnownToDiffer(Role role) {
+        State known = state;
+        return known != null && mapping.sourcesOf(role).stream().anyMatch(known.differing::contains);
+    }
+
+    /** Returns whether the result of a query may be served and stored. Null stands for any query. */
+    public boolean isSharedQuery(@Nullable JdbcOperationQuery query) {
+        State known = state;
+        if (!isEnabled || (known != null && known.sharesAll())) {
+            return true;
+        }
+        if (known == null || query == null) {
+            return false;
+        }
+        if (known.queries.size() > MAX_QUERIES) {
+            known.queries.clear();
+        }
+        return known.queries.computeIfAbsent(query.getSqlString(), sql -> {
+            Set<String> sources = new HashSet<>(SqlNames.sources(sql));
+            Stream.ofNullable(query.getAffectedTableNames())
+                    .flatMap(Set::stream)
+                    .map(SqlNames::qualified)
+                    .forEach(sources::add);
+            reportRestricted(sources.stream(), known.schema);
+            return known.shares(sources);
+        });
+    }
+
+    boolean isEnabled() {
+        return isEnabled;
+    }
+
+    /** @param path that of the pool's connections; null if the database cannot be examined, so that all rows count as shared */
+    void start(@Nullable SearchPath path) {
+        poolPath = path;
+        if (path == null) {
+            isEnabled = false;
+        }
+    }
+
+    synchronized void update(DatabaseSchema schema) {
+        SearchPath pool = poolPath;
+        if (!isEnabled || pool == null) {
+            return;
+        }
+        Set<String> differing = new HashSet<>();
+        Map<String, Set<String>> duplicated = new HashMap<>();
+        schema.traits().forEach((table, traits) -> {
+            Set<String> schemas = traits.schemas();
+            if ((!schemas.isEmpty() && pool.resolve(schemas) == null)
+                    || paths.stream().anyMatch(path -> leadsElsewhere(path, schemas))) {
+                differing.add(table);
+            } else if (schemas.size() > 1) {
+                duplicated.put(table, schemas);
+            }
+        });
+        report(differing.stream(), "the schema that has them depends on the connection's search_path");
+        reportRestricted(
+                Stream.concat(
+                        mapping.cachedRoles().stream().flatMap(role -> mapping.sourcesOf(role).stream()),
+                        mapping.tables().stream().map(table -> SqlNames.qualified(table.render()))),
+                schema);
+        differing.addAll(schema.restricted());
+        state = new State(schema, differing, duplicated, new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+    }
+
+    /** A table in several schemas may belong to other applications. It belongs to tenants if a session's search path finds another one than the pool's. */
+    void beforeRead(Set<String> spaces, SharedSessionContractImplementor session) {
+        State known = state;
+        if (known == null
+                || known.duplicated.isEmpty()
+                || spaces.stream().map(SqlNames::qualified).noneMatch(known.duplicated::containsKey)
+                || (samples.incrementAndGet() > FIRST_SAMPLES && System.nanoTime() - nextSampleNanos < 0)) {
+            return;
+        }
+        nextSampleNanos = System.nanoTime() + SAMPLE_NANOS;
+        try {
+            SearchPath path = SearchPath.of(ConnectionObserver.connectionOf(session));
+            if (known.duplicated.values().stream().anyMatch(schemas -> leadsElsewhere(path, schemas))) {
+                addPath(path);
+            }
+        } catch (SQLException | RuntimeException e) {
+            LOG.debug("Cannot read the search path", e);
+        }
+    }
+
+    private synchronized void addPath(SearchPath path) {
+        paths.add(path);
+        update(Objects.requireNonNull(state).schema);
+    }
+
+    private boolean leadsElsewhere(SearchPath path, Set<String> schemas) {
+        return !Objects.equals(
+                path.resolve(schemas), Objects.requireNonNull(poolPath).resolve(schemas));
+    }
+
+    private void reportRestricted(Stream<String> tables, DatabaseSchema schema) {
+        report(tables.filter(schema.restricted()::contains), "row-level security applies to them");
+    }
+
+    private void report(Stream<String> tables, String reason) {
+        List<String> added = tables.filter(reported::add).sorted().toList();
+        if (!added.isEmpty()) {
+            LOG.warn("The tables {} are read from the database, because {}. {}", added, reason, REMEDY);
+        }
+    }
+}

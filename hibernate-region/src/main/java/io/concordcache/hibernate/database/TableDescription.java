@@ -1,0 +1,72 @@
+package io.concordcache.hibernate.database;
+
+import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.mapping.ColumnType;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Collects what a catalog reports about the tables with one normalized name. */
+final class TableDescription {
+    final boolean needsColumns;
+    final Map<String, ColumnType> columns = new HashMap<>();
+    final Set<String> defaulted = new HashSet<>();
+    final Set<String> generated = new HashSet<>();
+
+    /** The columns that an update is known to set, besides the generated ones. */
+    final Set<String> updated = new HashSet<>();
+
+    final Set<String> schemas = new HashSet<>();
+    boolean exists;
+
+    /** Whether it exists only outside the pool's search path, in which it may still be created. */
+    boolean isOutsidePath;
+
+    boolean isUnreadable;
+    boolean hidesTriggers;
+
+    private final Set<String> setOnInsert = new HashSet<>();
+    private final Set<String> setOnUpdate = new HashSet<>();
+
+    TableDescription(boolean needsColumns) {
+        this.needsColumns = needsColumns;
+    }
+
+    void addColumn(String name, ColumnType type) {
+        columns.merge(name, type, ColumnType::merge);
+    }
+
+    void addTrigger(MutationType event, TriggerBody body) {
+        (event == MutationType.INSERT ? setOnInsert : setOnUpdate).addAll(body.reachable());
+        (event == MutationType.INSERT ? defaulted : updated).addAll(body.assigned());
+    }
+
+    /** Records that any write may store something else, as one through a view does. */
+    void addUnknownTriggers() {
+        addTrigger(MutationType.INSERT, TriggerBody.UNKNOWN);
+        addTrigger(MutationType.UPDATE, TriggerBody.UNKNOWN);
+    }
+
+    Set<String> computed() {
+        return union(generated, updated);
+    }
+
+    /** @param rowKey the identifier's columns, which some drivers call generated if they are identities */
+    DatabaseSchema.Traits traits(List<String> rowKey) {
+        Set<String> derived = new HashSet<>(generated);
+        rowKey.forEach(derived::remove);
+        return new DatabaseSchema.Traits(
+                union(setOnInsert, derived),
+                union(union(setOnUpdate, updated), derived),
+                hidesTriggers,
+                Set.copyOf(schemas));
+    }
+
+    private static Set<String> union(Set<String> one, Set<String> other) {
+        return Stream.concat(one.stream(), other.stream()).collect(Collectors.toUnmodifiableSet());
+    }
+}

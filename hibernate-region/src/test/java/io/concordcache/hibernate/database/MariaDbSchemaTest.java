@@ -1,0 +1,135 @@
+package io.concordcache.hibernate.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.hibernate.Stores;
+import io.concordcache.hibernate.database.SchemaEntities.Folder;
+import io.concordcache.hibernate.database.SchemaEntities.Note;
+import io.concordcache.hibernate.stress.Database;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MariaDbSchemaTest extends SchemaContract {
+    @Override
+    Database database() {
+        return Database.MARIADB;
+    }
+
+    @Override
+    void grantDataAccess() {
+        admin("grant select, insert, update, delete on * to clerk");
+    }
+
+    @Override
+    void trigger(String event, String table, String assignment) {
+        admin("create trigger on_%s before %s on %s for each row set %s".formatted(event, event, table, assignment));
+    }
+
+    @Override
+    String furtherColumns() {
+        return "l float, m binary(16), n varbinary(9), o longblob, p bit, q datetime, r mediumint, s tinyint";
+    }
+
+    @Override
+    long statements() {
+        return Long.parseLong(DatabaseServer.select(
+                server.adminUrl(ownerUrl),
+                "select count(*) from mysql.general_log where command_type in ('Query', 'Execute')"));
+    }
+
+    @BeforeAll
+    void logStatements() {
+        admin("set global log_output = 'TABLE', global general_log = 1");
+    }
+
+    String collationWithoutPadding() {
+        return "utf8mb4_nopad_bin";
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            enum('a', 'b') | B
+            set('a', 'b')  | b,a
+            char(2)        | "b "
+            varchar(2)     | "b   "
+            json           | [1,2]
+            """)
+    void textThatTheColumnChangesIsLoaded(String type, String value) {
+        admin(NOTE.replace("varchar(9)", type), "insert into note (id) values (1)");
+        open(Note.class);
+
+        update(value);
+    }
+
+    @Test
+    void aFloatKeepsSixDigits() {
+        admin(NOTE);
+        open(Note.class);
+        insert();
+
+        assertThat(commit(session -> session.find(Note.class, 1L).weight = 1.2345678f))
+                .isFalse();
+        assertThat(commit(session -> session.find(Note.class, 1L).weight = 1.23456f))
+                .isTrue();
+    }
+
+    @Test
+    void aTimestampIsSetOnUpdate() {
+        admin(NOTE.replace("null", "null on update current_timestamp(6)"), "insert into note (id) values (1)");
+        open(Note.class);
+
+        assertThat(update("b")).isFalse();
+    }
+
+    @Test
+    void aTriggerAfterTheWriteCostsNothing() {
+        admin(
+                NOTE,
+                FOLDER,
+                "create trigger audit after insert on note for each row insert into folder values (new.id)");
+        open(Note.class);
+
+        assertThat(insert()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"utf8mb4_bin, 'a ', true", "latin1_general_cs, 'a ', true", "utf8mb4_general_ci, A, false"})
+    void theCollationDecidesWhichKeysAreEqual(String collation, String spelling, boolean keepsOthers) {
+        checkSpellings("varchar(9) collate " + collation, spelling, keepsOthers);
+    }
+
+    @Test
+    void exactKeysAreInvalidatedAlone() {
+        checkSpellings("varchar(9) collate " + collationWithoutPadding(), "a", true);
+    }
+
+    @Test
+    void paddedKeysAreClearedUntilTheUpgradeIsFinalized() {
+        store.close();
+        store = Stores.atLevel(System::currentTimeMillis, 3);
+
+        checkSpellings("varchar(9) collate utf8mb4_bin", "a ", false);
+    }
+
+    @Test
+    void grantsOnSingleTablesSuffice() {
+        admin(
+                FOLDER,
+                NOTE,
+                "insert into folder values (1)",
+                "alter table note add foreign key (id) references folder (id) on delete cascade",
+                "revoke all on * from clerk",
+                "grant select, insert, update on note to clerk",
+                "grant select, delete on folder to clerk");
+        trigger("insert", "note", "new.body = 'set'");
+        open(Note.class, Folder.class);
+        insert();
+
+        factory.inTransaction(session -> session.remove(session.find(Folder.class, 1L)));
+
+        assertThat(find(Note.class, 1L)).isNull();
+    }
+}

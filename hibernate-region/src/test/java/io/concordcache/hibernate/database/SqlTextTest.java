@@ -1,0 +1,48 @@
+package io.concordcache.hibernate.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.hibernate.mapping.SqlNames;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What is read from the text of queries, triggers and grants. */
+class SqlTextTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            select x.note, y from a x, "S"."B" z where y in (1, c) order by d, e | a s.b
+            select 'from x' from /* y */ only a left join (b join c on f(d, e)) on g, h | a b c h
+            select (select 1 from {h-schema}a), b from (select c, d from e) f, db.s.g | a e s.g
+            """)
+    void theSourcesOfAQuery(String sql, String sources) {
+        assertThat(SqlNames.sources(sql)).containsExactlyInAnyOrder(sources.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            begin if new.a = 1 then NEW."B" := 2; end if; return new; end | a b
+            begin select 1 into new.a; return new; end                    | a
+            begin new := f(new); return new; end                          | *
+            begin return old; end                                         | *
+            set new.a = 1, new.`b` = 2                                    | a b
+            """)
+    void theColumnsThatATriggerCanChange(String source, String columns) {
+        assertThat(TriggerBody.of(source).reachable()).containsExactlyInAnyOrder(columns.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            GRANT ALL PRIVILEGES ON `my\\_%`.* TO u                                   | true
+            GRANT SELECT, TRIGGER, EVENT ON *.* TO u                                 | true
+            GRANT TRIGGER ON `my_db`.`other` TO u                                    | false
+            GRANT SELECT ON `my_db`.* TO u                                           | false
+            GRANT TRIGGER ON *.* TO u;REVOKE TRIGGER ON `my_db`.* FROM u             | false
+            """)
+    void theGrantsThatShowTriggers(String lines, boolean isShown) {
+        MysqlGrants grants = new MysqlGrants();
+        Stream.of(lines.split(";")).forEach(grants::add);
+
+        assertThat(grants.showsTriggers("my_db", "note")).isEqualTo(isShown);
+    }
+}
