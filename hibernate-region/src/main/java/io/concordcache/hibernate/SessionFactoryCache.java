@@ -33,6 +33,7 @@ import io.concordcache.hibernate.store.JdbcOutbox;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.transaction.DatabaseTraits;
+import io.concordcache.hibernate.transaction.FlushedKeys;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.SharedTransaction;
 import io.concordcache.hibernate.transaction.TransactionSync;
@@ -98,6 +99,7 @@ final class SessionFactoryCache implements RegionContext {
                 () -> database().isolation(),
                 new SpringIsolation(options.getServiceRegistry().requireService(ClassLoaderService.class)),
                 new ReplicaDetector(),
+                new FlushedKeys(settings.lockTimeout()),
                 this::warnOnce);
         keys = new KeyCodec(values::keyMarshaller);
     }

@@ -112,6 +112,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                 && !isBypassedBy(session, entity)
                 && !TransactionSync.of(session).locks().isPending(handle(), key)
                 && (isImmutable() || TransactionSync.of(session).view().allowsHits())
+                && !TransactionSync.of(session).view().isAboutToChange(handle(), key)
                 && context().freshness().allows(role, session);
     }
 

@@ -21,7 +21,9 @@ public final class ConnectionObserver {
         SPRING_BEGIN,
         /** Spring, to reset them, or Hibernate before it looks into the query cache. */
         NO_STATEMENT,
-        /** By {@code doWork}, {@code JdbcTemplate} or a nested transaction. It may keep the connection. */
+        /** {@code JdbcTemplate} or a nested transaction, which may keep the connection. */
+        SPRING_JDBC,
+        /** Any other code, usually by {@code doWork}. It may keep the connection. */
         APPLICATION
     }
 
@@ -89,7 +91,7 @@ public final class ConnectionObserver {
             return switch (caller.getMethodName()) {
                 case "beginTransaction", "doBegin" -> User.SPRING_BEGIN;
                 case "resetSessionState", "doCleanupAfterCompletion" -> User.NO_STATEMENT;
-                default -> User.APPLICATION;
+                default -> User.SPRING_JDBC;
             };
         }
         if (type.equals(JdbcSelectExecutorStandardImpl.class.getName())) {

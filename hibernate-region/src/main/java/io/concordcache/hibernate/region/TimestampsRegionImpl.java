@@ -5,6 +5,7 @@ import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.DependencyGraph;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.store.BestEffort;
+import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.transaction.SessionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
@@ -45,6 +46,7 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
                 || context().mapping().limitations().isBypassedSpace(key)
                 || !isUsable()
                 || transaction.locks().isSpacePending(this, space)
+                || transaction.view().isAboutToChange(RoleHandle.ofRegion(this), space)
                 || !context().freshness().allowsSpace(String.valueOf(key), session)) {
             return Long.MAX_VALUE;
         }

@@ -17,4 +17,5 @@ public record DatabaseTraits(
         Supplier<@Nullable Integer> defaultIsolation,
         SpringIsolation spring,
         ReplicaDetector replicas,
+        FlushedKeys flushedKeys,
         Consumer<String> warnOnce) {}

@@ -7,7 +7,7 @@ import org.hibernate.dialect.PostgreSQLDialect;
 
 /** What the cache may do in a transaction, by what the database would answer (ADR 49). */
 enum IsolationRule {
-    /** Loads may show other transactions' uncommitted changes, so they are not cached. */
+    /** The database shows other transactions' uncommitted changes. The cache neither has them nor may store them. */
     DIRTY_READS,
     /** Each statement sees the latest commits, as a hit does. */
     LATEST_COMMIT,

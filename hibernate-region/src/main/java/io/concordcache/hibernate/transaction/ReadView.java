@@ -4,9 +4,12 @@ import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.RecentLoads;
+import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Stamp;
 import java.sql.Connection;
+import org.hibernate.dialect.MySQLDialect;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 public final class ReadView {
     private static final String REMEDY = ". To use the cache as at READ COMMITTED, set " + RegionSettings.PREFIX
             + "isolation=ignore (see docs/databases.md)";
+
+    private static final String REPLICA =
+            "What sessions load from a read replica is cached only if it has not changed, and its region has existed, for "
+                    + RegionSettings.PREFIX
+                    + "replica-lag (by default a minute). Set that to the replica's longest lag (see docs/replicas.md)";
 
     private final SharedSessionContractImplementor session;
     private final StoreConnection store;
@@ -32,6 +40,7 @@ public final class ReadView {
     private boolean hasQueried;
     private @Nullable Connection examined;
     private boolean isOnReplica;
+    private FlushedKeys.@Nullable Writer flushed;
     private boolean hasReadUncommitted;
 
     /** Set while the connection is in a transaction that Hibernate has not begun, because auto-commit is off. */
@@ -42,6 +51,24 @@ public final class ReadView {
         this.store = store;
         this.database = database;
         isolation = new SessionIsolation(session, database);
+    }
+
+    /** Tells this node's other transactions of a change, on the databases where hits precede the snapshot. */
+    void onFlush(LockTarget key) {
+        if (session.getJdbcServices().getDialect() instanceof MySQLDialect) {
+            if (flushed == null) {
+                flushed = database.flushedKeys().newWriter();
+            }
+            flushed.add(key);
+        }
+    }
+
+    void afterCompletion() {
+        isolation.afterCompletion();
+        if (flushed != null) {
+            flushed.close();
+            flushed = null;
+        }
     }
 
     SessionIsolation isolation() {
@@ -110,8 +137,13 @@ public final class ReadView {
         mayHaveSnapshot = true;
     }
 
-    void onExposure() {
-        if (!hasQueried || !session.isTransactionInProgress()) {
+    void onExposure(ConnectionObserver.User user) {
+        if (hasQueried && session.isTransactionInProgress()) {
+            return; // too late to change the level
+        }
+        if (user == ConnectionObserver.User.SPRING_JDBC) {
+            isolation.onSpringJdbc();
+        } else {
             isolation.onExposure();
         }
     }
@@ -123,11 +155,14 @@ public final class ReadView {
         if (connection != examined && !database.settings().replicaLag().isZero()) {
             examined = connection;
             isOnReplica = isReplica(connection);
+            if (isOnReplica) {
+                database.warnOnce().accept(REPLICA);
+            }
         }
         hasReadUncommitted |= isolation.readsUncommitted();
         if (hasReadUncommitted) {
             database.warnOnce()
-                    .accept("What transactions load at READ UNCOMMITTED is not cached, because it may be rolled back"
+                    .accept("At READ UNCOMMITTED, mutable data is read from the database, and no load is cached"
                             + REMEDY);
         }
     }
@@ -165,7 +200,7 @@ public final class ReadView {
 
     private IsolationRule rule() {
         IsolationRule rule = isolation.rule();
-        return rule.hasSnapshot() && (isImplicit || session.isTransactionInProgress())
+        return !rule.hasSnapshot() || isImplicit || session.isTransactionInProgress()
                 ? rule
                 : IsolationRule.LATEST_COMMIT;
     }
@@ -185,12 +220,24 @@ public final class ReadView {
                             + REMEDY);
             return false;
         }
-        return true;
+        return rule != IsolationRule.DIRTY_READS;
+    }
+
+    /**
+     * Returns true if the snapshot should be fixed by reading a key, because another transaction of this node is about to commit its change.
+     * That would fall between a hit and the snapshot.
+     */
+    public boolean isAboutToChange(RoleHandle role, Bytes key) {
+        return !hasQueried && database.flushedKeys().covers(role, key) && rule() == IsolationRule.SNAPSHOT;
     }
 
     /** Returns whether the database would show the state of a current entry that has this version. */
     public boolean shows(long version) {
-        if (version < horizon || !rule().hasSnapshot()) {
+        if (version < horizon) {
+            return true;
+        }
+        isolation.confirm();
+        if (!rule().hasSnapshot()) {
             return true;
         }
         advanceHorizon();

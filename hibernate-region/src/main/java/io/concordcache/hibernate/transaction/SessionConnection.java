@@ -2,6 +2,7 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.raft.jdbc.DriverConnections;
 import jakarta.transaction.Synchronization;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,6 +24,10 @@ public final class SessionConnection {
     private final Runnable onExposure;
     private boolean isExposed;
     private long exposures;
+
+    /** Set in JTA, where the session may have released its handle, or be closed, by the commit. */
+    private @Nullable Connection driver;
+
     private boolean isQueryDue;
     private boolean observesReleases;
     private boolean observesCompletion;
@@ -58,13 +63,19 @@ public final class SessionConnection {
         switch (user) {
             case SPRING_BEGIN -> view.isolation().onPreparedBySpring();
             case NO_STATEMENT -> {}
-            case APPLICATION -> {
+            case APPLICATION, SPRING_JDBC -> {
                 beforeStatement(connection);
-                view.onExposure();
+                view.onExposure(user);
                 expose();
             }
             case HIBERNATE -> {
                 beforeStatement(connection);
+                if (driver == null
+                        && session.isTransactionInProgress()
+                        && SessionInternals.usesJta(session)
+                        && SessionInternals.abortsOnError(session)) {
+                    driver = DriverConnections.of(connection);
+                }
                 if (isQueryDue) {
                     view.beforeQuery(connection);
                 }
@@ -164,6 +175,9 @@ public final class SessionConnection {
             return true;
         }
         try {
+            if (driver != null && !driver.isClosed()) {
+                return !SessionInternals.isAborted(driver);
+            }
             boolean isAborted = SessionInternals.isAborted(ConnectionObserver.connectionOf(session));
             session.getJdbcCoordinator().afterStatementExecution();
             return !isAborted;
@@ -174,8 +188,9 @@ public final class SessionConnection {
 
     void afterCompletion() {
         endImplicit();
-        view.isolation().afterCompletion();
+        view.afterCompletion();
         attachments = null;
+        driver = null;
         isExposed = false;
     }
 }

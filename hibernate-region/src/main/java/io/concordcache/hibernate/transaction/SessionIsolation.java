@@ -27,6 +27,7 @@ final class SessionIsolation {
     private @Nullable Integer setBySql;
     private boolean isPreparedBySpring;
     private boolean mustAsk;
+    private boolean isUnconfirmed;
     private int asked;
 
     SessionIsolation(SharedSessionContractImplementor session, DatabaseTraits database) {
@@ -43,6 +44,19 @@ final class SessionIsolation {
         mustAsk = true;
         if (asked < MAX_ASKED) {
             rule = null;
+        }
+    }
+
+    /** Applications on Spring declare their level, so a use of its JDBC support is worth a round trip only for {@link #confirm}. */
+    void onSpringJdbc() {
+        isUnconfirmed = asked == 0;
+    }
+
+    /** Precedes a decision on an entry that is newer than the transaction. */
+    void confirm() {
+        if (isUnconfirmed) {
+            isUnconfirmed = false;
+            onExposure();
         }
     }
 
@@ -130,6 +144,7 @@ final class SessionIsolation {
         mustAsk = mustAsk && rule != ruleOf(database.defaultIsolation().get());
         isPreparedBySpring = false;
         setBySql = null;
+        isUnconfirmed = false;
         onJoin();
     }
 }

@@ -299,8 +299,8 @@ public final class SessionLocks {
         if (isNew && connection.get().isExposed() && !Callers.isCommit()) {
             discardFillsSoFar();
         }
-        if (isNew && mode != Mode.DEFERRED) {
-            lockNow(place);
+        if (isNew) {
+            requestKey(place);
         }
     }
 
@@ -313,6 +313,9 @@ public final class SessionLocks {
 
     public void lockAll(RoleHandle role, ClearCause cause) {
         collect(() -> request(role, roles.addAll(role, cause)));
+        if (mode == Mode.DEFERRED) {
+            connection.get().view().onFlush(FlushedKeys.allOf(role));
+        }
     }
 
     public void lockPart(RoleHandle role, RoleLock part) {
@@ -378,12 +381,16 @@ public final class SessionLocks {
     public void lockSpace(RegionHandle timestamps, Bytes space) {
         LockTarget place = LockTarget.ofSpace(timestamps, space);
         recordWrite();
-        if (spaces.add(place) && mode != Mode.DEFERRED) {
-            lockNow(place);
+        if (spaces.add(place)) {
+            requestKey(place);
         }
     }
 
-    private void lockNow(LockTarget place) {
+    private void requestKey(LockTarget place) {
+        if (mode == Mode.DEFERRED) {
+            connection.get().view().onFlush(place);
+            return;
+        }
         if (collected != null) {
             collected.keys().add(place);
             return;

@@ -156,7 +156,11 @@ abstract class BankFixture {
     }
 
     void open(Map<String, ?> extra) {
-        url = createDatabase();
+        open(createDatabase(), extra);
+    }
+
+    void open(String database, Map<String, ?> extra) {
+        url = database;
         Map<String, Object> settings = new HashMap<>(
                 Map.of("hibernate.connection.url", url, "jakarta.persistence.sharedCache.mode", "DISABLE_SELECTIVE"));
         settings.putAll(extra);

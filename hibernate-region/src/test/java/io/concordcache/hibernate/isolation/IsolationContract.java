@@ -133,7 +133,8 @@ abstract class IsolationContract extends BankFixture {
             writer.getTransaction().rollback();
         });
 
-        node.inTransaction(session -> {
+        node.inSession(session -> {
+            session.doWork(connection -> connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED));
             assertThat(balance(session, 1)).isEqualTo(100);
             assertThat(total(session)).isEqualTo(200);
         });
@@ -197,5 +198,23 @@ abstract class IsolationContract extends BankFixture {
                     reader -> assertThat(reader.find(Visit.class, 1L)).isNotNull());
             assertThat(session.find(Visit.class, 1L)).isNull();
         });
+    }
+
+    @Test
+    void aFlushOnThisNodeDoesNotFallBetweenAHitAndTheSnapshot() {
+        openWarm(Map.of(LEVEL, snapshotLevel()));
+        node.inSession(writer -> {
+            writer.beginTransaction();
+            writer.find(Account.class, 1L).balance -= 50;
+            writer.find(Account.class, 2L).balance += 50;
+            writer.flush();
+            node.inTransaction(reader -> {
+                int first = balance(reader, 1);
+                writer.getTransaction().commit();
+                assertThat(first + balance(reader, 2)).isEqualTo(200);
+            });
+        });
+
+        assertThat(selects(session -> balance(session, 1))).isEqualTo(selectsOfAWarmSnapshot());
     }
 }

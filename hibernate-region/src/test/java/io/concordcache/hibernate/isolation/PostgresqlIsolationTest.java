@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.concordcache.hibernate.Jta;
 import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.stress.Database;
+import jakarta.transaction.TransactionManager;
 import java.sql.Connection;
 import java.util.Map;
 import org.hibernate.Session;
@@ -80,5 +82,28 @@ class PostgresqlIsolationTest extends ServerIsolationContract {
                     .hasMessageContaining("zero");
         });
         assertThat(text(other)).isEqualTo("old");
+    }
+
+    @Test
+    void aSessionThatClosesBeforeItsJtaCommitCachesItsWrites() throws Exception {
+        TransactionManager manager = Jta.manager();
+        String database = createDatabase();
+        open(
+                database,
+                Map.of(
+                        "hibernate.transaction.coordinator_class",
+                        "jta",
+                        "hibernate.transaction.jta.platform",
+                        "JBossTS",
+                        "hibernate.connection.provider_class",
+                        new Jta.Connections(database)));
+        manager.begin();
+        node.inSession(session -> {
+            session.find(Note.class, 1L).text = "new";
+            session.flush();
+        });
+        manager.commit();
+
+        assertThat(other.getCache().contains(Note.class, 1L)).isTrue();
     }
 }
