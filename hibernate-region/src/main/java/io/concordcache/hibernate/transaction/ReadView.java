@@ -171,7 +171,8 @@ public final class ReadView {
         if (session.getTenantIdentifierValue() != null) {
             return database.replicas().reportsReplica(connection); // another server may be the tenant's own
         }
-        return session.isDefaultReadOnly() || database.spring().isReadOnly()
+        // Between transactions, open-in-view keeps the connection of a read-only one.
+        return session.isDefaultReadOnly() || database.spring().isReadOnly() || !session.isTransactionInProgress()
                 ? database.replicas().isReplicaWhenReadOnly(connection)
                 : database.replicas().isReplica(connection);
     }
