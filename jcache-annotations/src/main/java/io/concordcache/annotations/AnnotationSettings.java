@@ -22,9 +22,15 @@ import java.util.stream.Collectors;
  *     {@code snapshot-age-millis}, 0 or more; default 0
  * @param onUnavailable how a {@code @CacheResult} method behaves while Concord's store is unavailable: property
  *     {@code on-unavailable}, {@code run-method} or {@code fail}; default {@code run-method}
+ * @param replicaLag the maximum lag of the read replicas that {@code @CacheResult} methods may read. No result is cached if its key was written
+ *     within that time: property {@code replica-lag-millis}, 0 or more; default 0
  */
 public record AnnotationSettings(
-        CreateCaches createCaches, boolean statistics, Duration snapshotAge, OnUnavailable onUnavailable) {
+        CreateCaches createCaches,
+        boolean statistics,
+        Duration snapshotAge,
+        OnUnavailable onUnavailable,
+        Duration replicaLag) {
     /** The prefix of the system properties. */
     public static final String PREFIX = "jcache.annotations.";
 
@@ -35,8 +41,11 @@ public record AnnotationSettings(
 
     private static final String ON_UNAVAILABLE = PREFIX + "on-unavailable";
 
+    private static final String REPLICA_LAG = PREFIX + "replica-lag-millis";
+
     /** The names of all properties, with their prefix. */
-    public static final List<String> PROPERTY_NAMES = List.of(CREATE_CACHES, STATISTICS, SNAPSHOT_AGE, ON_UNAVAILABLE);
+    public static final List<String> PROPERTY_NAMES =
+            List.of(CREATE_CACHES, STATISTICS, SNAPSHOT_AGE, ON_UNAVAILABLE, REPLICA_LAG);
 
     /** The settings that apply when no property is set. */
     public static final AnnotationSettings DEFAULTS = new AnnotationSettings(CreateCaches.ALL, false);
@@ -63,7 +72,7 @@ public record AnnotationSettings(
      * Validates the settings.
      *
      * @throws NullPointerException if an argument is null
-     * @throws IllegalArgumentException if {@code snapshotAge} is negative
+     * @throws IllegalArgumentException if a duration is negative
      */
     public AnnotationSettings {
         Objects.requireNonNull(createCaches, "createCaches is null");
@@ -71,6 +80,15 @@ public record AnnotationSettings(
         if (snapshotAge.isNegative()) {
             throw new IllegalArgumentException("snapshotAge must not be negative: " + snapshotAge);
         }
+        if (replicaLag.isNegative()) {
+            throw new IllegalArgumentException("replicaLag must not be negative: " + replicaLag);
+        }
+    }
+
+    /** Creates settings for a database without read replicas. */
+    public AnnotationSettings(
+            CreateCaches createCaches, boolean statistics, Duration snapshotAge, OnUnavailable onUnavailable) {
+        this(createCaches, statistics, snapshotAge, onUnavailable, Duration.ZERO);
     }
 
     /** Creates settings that use {@link OnUnavailable#RUN_METHOD}. */
@@ -99,8 +117,9 @@ public record AnnotationSettings(
         return new AnnotationSettings(
                 createCaches(properties.getProperty(CREATE_CACHES, "all")),
                 statistics(properties.getProperty(STATISTICS, "false")),
-                snapshotAge(properties.getProperty(SNAPSHOT_AGE, "0")),
-                onUnavailable(properties.getProperty(ON_UNAVAILABLE, "run-method")));
+                millis(properties, SNAPSHOT_AGE),
+                onUnavailable(properties.getProperty(ON_UNAVAILABLE, "run-method")),
+                millis(properties, REPLICA_LAG));
     }
 
     private static OnUnavailable onUnavailable(String text) {
@@ -113,10 +132,11 @@ public record AnnotationSettings(
         };
     }
 
-    private static Duration snapshotAge(String text) {
+    private static Duration millis(Properties properties, String name) {
+        String text = properties.getProperty(name, "0");
         if (!text.matches("[0-9]{1,12}")) {
             throw new IllegalArgumentException(
-                    SNAPSHOT_AGE + " is '" + text + "'; it must be a number of milliseconds, such as 30000");
+                    name + " is '" + text + "'; it must be a number of milliseconds, such as 30000");
         }
         return Duration.ofMillis(Long.parseLong(text));
     }

@@ -34,7 +34,7 @@ public final class CacheMethods implements AutoCloseable {
     public CacheMethods(Components components, AnnotationSettings settings, @Nullable MethodMeters meters) {
         this.components = components;
         this.shared = new CacheResultHandler.Shared(
-                new TransactionScopes(components, settings.snapshotAge()),
+                new TransactionScopes(components, settings),
                 new AsyncCompletions(),
                 new SingleFlight(),
                 new OutagePolicy(settings.onUnavailable()));

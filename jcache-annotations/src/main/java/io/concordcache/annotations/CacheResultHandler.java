@@ -170,7 +170,8 @@ final class CacheResultHandler<A extends Annotation> {
         }
 
         private GuardedLoad.Request request(Cache<?, ?> of) {
-            return new GuardedLoad.Request(resolved.target(call, of), CacheAccess.of(of), key, transactions.join(of));
+            return new GuardedLoad.Request(
+                    resolved.target(call, of), CacheAccess.of(of), key, transactions.join(of), transactions.replicaLag);
         }
 
         @Override

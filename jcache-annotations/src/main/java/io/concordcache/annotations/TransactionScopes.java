@@ -1,8 +1,8 @@
 package io.concordcache.annotations;
 
 import io.concordcache.transactions.CacheTransaction;
+import io.concordcache.transactions.SourceLag;
 import io.concordcache.transactions.TransactionCoordinator;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.cache.Cache;
@@ -12,14 +12,16 @@ import org.jspecify.annotations.Nullable;
 /** Binds a {@link CacheTransaction} to each open transaction. Thread-safe. */
 final class TransactionScopes {
     final TransactionCoordinator coordinator;
+    final SourceLag replicaLag;
 
     private final Components components;
     private final Map<Object, CacheTransaction> open = new ConcurrentHashMap<>();
     private volatile @Nullable Transactions transactions;
 
-    TransactionScopes(Components components, Duration snapshotAge) {
+    TransactionScopes(Components components, AnnotationSettings settings) {
         this.components = components;
-        this.coordinator = new TransactionCoordinator(snapshotAge);
+        this.coordinator = new TransactionCoordinator(settings.snapshotAge());
+        this.replicaLag = SourceLag.constant(settings.replicaLag());
     }
 
     private Transactions transactions() {

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.function.LongFunction;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +30,10 @@ public interface CacheAccess {
     /**
      * The right to refresh an entry.
      *
-     * @param load is current while the old entry is in place
+     * @param load begins a load of a source with this timestamp, which is current while the old entry is in place
      * @param end gives it up; receives the failure of the method, or null
      */
-    record Refresh(Load load, Consumer<@Nullable Throwable> end) {}
+    record Refresh(LongFunction<Load> load, Consumer<@Nullable Throwable> end) {}
 
     /** A value as it was at one time. */
     interface Snapshot {
@@ -94,9 +94,9 @@ public interface CacheAccess {
     /** Returns whether the cache has refresh-ahead, but no loader for it. Does not block. */
     boolean needsRefreshes();
 
-    /** Returns null unless the caller is to refresh the entry that it has hit. The timestamp is that of its source. */
+    /** Returns null unless the caller is to refresh the entry that it has hit. */
     @Nullable
-    Refresh claimRefresh(Object key, LongSupplier stamp);
+    Refresh claimRefresh(Object key);
 
     Update beginUpdate(long stamp);
 

@@ -116,6 +116,11 @@ public final class CacheTransaction {
         return completed;
     }
 
+    /** Returns the age of the oldest data that the transaction may see. */
+    long sourceAgeNanos() {
+        return Math.max(System.nanoTime() - began.nanos(), TimeUnit.NANOSECONDS.convert(snapshotAge));
+    }
+
     long sourceStamp(CacheAccess access) {
         return access.stamp(began, snapshotAge);
     }

@@ -17,7 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.LongFunction;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
@@ -118,13 +118,12 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
     }
 
     @Override
-    public @Nullable Refresh claimRefresh(Object key, LongSupplier stamp) {
+    public @Nullable Refresh claimRefresh(Object key) {
         var claim = support.claimRefresh(key);
         if (claim == null) {
             return null;
         }
-        long since = stamp.getAsLong();
-        Load load = new Load(
+        LongFunction<Load> load = since -> new Load(
                 value -> {
                     Bytes bytes = support.codec().value(value);
                     return () -> claim.store(bytes, since);

@@ -8,6 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
 
@@ -38,18 +40,30 @@ public final class GuardedLoad {
             long stamp,
             long sourceStamp,
             Object key,
-            @Nullable BooleanSupplier isUnrefreshed) {}
+            @Nullable BooleanSupplier isUnrefreshed) {
+        Start backdatedTo(long earlier) {
+            return new Start(transaction, target, access, id, sequence, earlier, earlier, key, isUnrefreshed);
+        }
+    }
 
     /** The key that a caller has looked up, and its transaction, if any. */
     public record Request(
             CacheTarget target,
             CacheAccess access,
             Object key,
-            @Nullable CacheTransaction transaction) {
+            @Nullable CacheTransaction transaction,
+            SourceLag lag) {
         private long sourceStamp(@Nullable ReadMark since) {
             long stamp = transaction == null ? access.stamp(since, Duration.ZERO) : transaction.sourceStamp(access);
             ReadMark context = target.persistenceContextMark();
             return context == null ? stamp : Math.min(stamp, access.stamp(context, Duration.ZERO));
+        }
+
+        /** Like {@link #sourceStamp}, as a {@link System#nanoTime}. */
+        private long sourceNanos(long beganNanos) {
+            long nanos = transaction == null ? beganNanos : System.nanoTime() - transaction.sourceAgeNanos();
+            ReadMark context = target.persistenceContextMark();
+            return context != null && context.nanos() - nanos < 0 ? context.nanos() : nanos;
         }
 
         /** Returns whether the source may be older than the call. */
@@ -59,19 +73,19 @@ public final class GuardedLoad {
 
         /** Begins a load of a source that is read from now on, or was read since the mark. */
         public GuardedLoad begin(@Nullable ReadMark since) {
-            return new GuardedLoad(this, access.beginLoad(key, sourceStamp(since)), since, null);
+            return new GuardedLoad(this, stamp -> access.beginLoad(key, stamp), since, null);
         }
 
         /** Like {@link #begin}, for a value that is not passed to a cache writer. */
         public GuardedLoad beginReadThrough() {
-            return new GuardedLoad(this, access.beginReadThrough(key, sourceStamp(null)), null, null);
+            return new GuardedLoad(this, stamp -> access.beginReadThrough(key, stamp), null, null);
         }
 
         /** After a hit: returns a load if this caller is to refresh the entry, and must then call {@link GuardedLoad#endRefresh}. */
         public @Nullable GuardedLoad beginRefresh() {
             CacheAccess.Refresh refresh = transaction != null && transaction.lookUp(access.cache(), key) != null
                     ? null
-                    : access.claimRefresh(key, () -> sourceStamp(null));
+                    : access.claimRefresh(key);
             return refresh == null ? null : new GuardedLoad(this, refresh.load(), null, refresh.end());
         }
 
@@ -89,6 +103,11 @@ public final class GuardedLoad {
         }
     }
 
+    private final CacheAccess access;
+    private final LongFunction<CacheAccess.Load> loadAt;
+    private final long sourceStamp;
+    private final long sourceNanos;
+    private final Supplier<Duration> lag;
     private final CacheAccess.Load load;
     private final @Nullable Start start;
     private final boolean wasPrivate;
@@ -96,13 +115,18 @@ public final class GuardedLoad {
 
     private GuardedLoad(
             Request request,
-            CacheAccess.Load load,
+            LongFunction<CacheAccess.Load> loadAt,
             @Nullable ReadMark since,
             @Nullable Consumer<@Nullable Throwable> endRefresh) {
-        this.load = load;
+        long beganNanos = since == null ? System.nanoTime() : since.nanos();
+        this.access = request.access;
+        this.loadAt = loadAt;
+        this.sourceStamp = request.sourceStamp(since);
+        this.sourceNanos = request.sourceNanos(beganNanos);
+        this.lag = request.lag.watch(beganNanos);
+        this.load = loadAt.apply(sourceStamp);
         this.endRefresh = endRefresh;
         CacheTransaction transaction = request.transaction;
-        CacheAccess access = request.access;
         this.wasPrivate = transaction != null && transaction.isPrivate();
         this.start = transaction == null
                 ? null
@@ -113,15 +137,33 @@ public final class GuardedLoad {
                         access.id(request.key),
                         since == null ? transaction.sequence() : 0,
                         access.stamp(since, Duration.ZERO),
-                        request.sourceStamp(since),
+                        sourceStamp,
                         request.key,
                         endRefresh == null ? null : load.isCurrent());
     }
 
     /** Stores the value unless it may be stale; if it {@link #isPrivate}, at the commit. Returns false if it was refused. Blocks. */
     public boolean store(Object value) {
-        BooleanSupplier store = load.prepare().apply(value);
-        return start == null ? store.getAsBoolean() : start.transaction.store(start, value, store);
+        long stamp = backdatedStamp();
+        boolean isBackdated = stamp != sourceStamp;
+        BooleanSupplier store =
+                (isBackdated ? loadAt.apply(stamp) : load).prepare().apply(value);
+        return start == null
+                ? store.getAsBoolean()
+                : start.transaction.store(isBackdated ? start.backdatedTo(stamp) : start, value, store);
+    }
+
+    /** Returns whether the calling thread's value came from a replica that may lack a change of the key. Blocks. */
+    public boolean mayLagBehind() {
+        long stamp = backdatedStamp();
+        return stamp != sourceStamp && !loadAt.apply(stamp).isCurrent().getAsBoolean();
+    }
+
+    private long backdatedStamp() {
+        Duration behind = lag.get();
+        return behind.isZero()
+                ? sourceStamp
+                : Math.min(sourceStamp, access.stamp(null, behind.plusNanos(System.nanoTime() - sourceNanos)));
     }
 
     /** Lets other callers of a method that should run once per key wait for the commit that stores its value. */

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import javax.cache.Cache;
 import javax.cache.configuration.CompleteConfiguration;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +83,7 @@ record StandardAccess(Cache<Object, Object> cache) implements CacheAccess {
     }
 
     @Override
-    public @Nullable Refresh claimRefresh(Object key, LongSupplier stamp) {
+    public @Nullable Refresh claimRefresh(Object key) {
         return null;
     }
 

@@ -22,7 +22,7 @@ class UnguardedStoreTest {
             CacheTransaction transaction =
                     new TransactionCoordinator(Duration.ZERO).begin(CacheTransaction.Mode.READ_WRITE);
             for (String key : List.of("evicted", "other")) {
-                new GuardedLoad.Request(CacheTarget.of(cache), CacheAccess.of(cache), key, transaction)
+                new GuardedLoad.Request(CacheTarget.of(cache), CacheAccess.of(cache), key, transaction, SourceLag.NONE)
                         .begin(null)
                         .store("old");
             }

@@ -4,6 +4,7 @@ import io.concordcache.hibernate.ConcordRegionFactory;
 import io.concordcache.hibernate.config.ApplicationProperties;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.spring.cache.ReplicaSettings;
 import java.util.Locale;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -42,7 +43,11 @@ public class ConcordHibernateAutoConfiguration {
             ObjectProvider<ConcordCacheManager> managers,
             ObjectProvider<ConcordSettings> settings) {
         boolean isWanted = environment.getProperty("concord.hibernate.enabled", Boolean.class, false);
+        ReplicaSettings replicas = ReplicaSettings.of(environment);
         return properties -> {
+            if (replicas.isExplicit()) {
+                properties.putIfAbsent(SETTINGS + "replica-lag", replicas.lag().toMillis() + "ms");
+            }
             ConcordCacheManager manager = isWanted ? managers.getIfAvailable() : null;
             if (manager == null
                     || properties.containsKey(SETTINGS + "uri")

@@ -52,6 +52,7 @@ final class ConcordProperties {
             "hibernate.enabled",
             "annotations.on-unavailable",
             "annotations.direct-puts",
+            "replica-lag",
             "session.namespace");
 
     private static final Map<ConfigurationPropertyName, KnownSetting> NODE_SETTINGS =

@@ -91,6 +91,11 @@ class MetadataTest {
                 "What a direct Cache.put does in a transaction. Allowed: spring or guarded.",
                 json("spring"));
         add(
+                "concord.replica-lag",
+                "java.time.Duration",
+                "How far a read replica can be behind, for cached methods and Hibernate. Allowed: 0s to 1d.",
+                json("1m"));
+        add(
                 "concord.session.namespace",
                 "java.lang.String",
                 "Keeps the HTTP sessions of this application apart from those of others in the same cluster.",

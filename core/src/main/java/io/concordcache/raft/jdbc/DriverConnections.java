@@ -49,6 +49,20 @@ public final class DriverConnections {
         return current;
     }
 
+    /** Returns whether PostgreSQL will answer a commit with a rollback, which its driver reports as a success. Sends nothing, and never throws. */
+    public static boolean isAborted(Connection connection) {
+        Connection driver = of(connection);
+        try {
+            return driver.getClass().getName().contains("postgresql")
+                    && String.valueOf(driver.getClass()
+                                    .getMethod("getTransactionState")
+                                    .invoke(driver))
+                            .equals("FAILED");
+        } catch (ReflectiveOperationException e) {
+            return false;
+        }
+    }
+
     private static @Nullable Object unwrapToDriverType(Connection connection) throws SQLException {
         for (Class<?> type : DRIVER_TYPES.get(connection.getClass())) {
             if (connection.isWrapperFor(type)) {

@@ -25,6 +25,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.FutureTask;
@@ -139,6 +140,16 @@ class StaleResultsTest {
         @Produces
         AnnotationSettings settings() {
             return new AnnotationSettings(AnnotationSettings.CreateCaches.NONE, false, Duration.ofMinutes(1));
+        }
+    }
+
+    @ApplicationScoped
+    public static class ReadsReplicas {
+        @Produces
+        AnnotationSettings settings() {
+            Properties properties = new Properties();
+            properties.setProperty("jcache.annotations.replica-lag-millis", "60000");
+            return AnnotationSettings.from(properties);
         }
     }
 
@@ -477,6 +488,18 @@ class StaleResultsTest {
         bothWait.complete(null);
 
         assertThat(List.of(first.get().get(), second.get().get())).containsExactlyInAnyOrder(2, 3);
+    }
+
+    @Test
+    void withAReplicaLagNoResultOfAChangedKeyIsCached() {
+        try (SeContainer other =
+                Container.WELD.start(Prices.class, Managers.class, Registry.class, ReadsReplicas.class)) {
+            changeRow();
+            OWN_VIEW.set(1);
+            assertThat(other.select(Prices.class).get().plain("tea")).isEqualTo(1);
+
+            assertThat(cached()).isNull();
+        }
     }
 
     @Test

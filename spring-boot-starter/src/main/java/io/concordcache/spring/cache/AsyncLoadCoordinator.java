@@ -76,8 +76,7 @@ final class AsyncLoadCoordinator {
         if (hit != null) {
             return CompletableFuture.<@Nullable Object>completedFuture(hit.get());
         }
-        Flight<GuardedLoad> mine =
-                flights.newFlight(call.key, cache.load(call.key, call.transaction, request -> request.begin(null)));
+        Flight<GuardedLoad> mine = flights.newFlight(call.key, cache.loadAsync(call.key, call.transaction, null));
         Flight<GuardedLoad> other = mine.load().isPrivate() ? null : mine.register();
         if (other == null || other.isOnCurrentThread()) {
             return runLoader(call, mine);

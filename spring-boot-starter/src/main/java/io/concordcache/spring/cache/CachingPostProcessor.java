@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.cache.interceptor.CacheErrorHandler;
@@ -27,7 +28,10 @@ import org.springframework.core.env.Environment;
  * have configured them. The application's own subclasses are not replaced. Thread-safe.
  */
 public final class CachingPostProcessor
-        implements BeanPostProcessor, PriorityOrdered, ApplicationListener<ContextClosedEvent> {
+        implements BeanPostProcessor,
+                PriorityOrdered,
+                SmartInitializingSingleton,
+                ApplicationListener<ContextClosedEvent> {
     /** Threads that wait for the store on behalf of event loops; further calls queue. */
     private static final int MAX_THREADS = 64;
 
@@ -60,6 +64,13 @@ public final class CachingPostProcessor
     @Override
     public int getOrder() {
         return Ordered.LOWEST_PRECEDENCE;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        if (!managers.isEmpty()) {
+            transactions.findPrimaries();
+        }
     }
 
     /** Idle threads must not outlive an undeployed application. */

@@ -71,7 +71,7 @@ final class InvocationCacheView implements Cache {
                 && kind == Kind.LOAD) { // Spring may look into the first of several caches only
             ReadMark began = cache.mark();
             CacheTransaction transaction = cache.transaction();
-            load = key -> cache.load(key, transaction, request -> request.begin(began));
+            load = key -> cache.loadAsync(key, transaction, began);
         }
     }
 
@@ -155,7 +155,9 @@ final class InvocationCacheView implements Cache {
         try {
             ValueWrapper hit = cache.find(key, transaction);
             if (hit == null) {
-                GuardedLoad begun = cache.load(key, transaction, request -> request.begin(null));
+                GuardedLoad begun = invocation != null && invocation.isAsynchronous()
+                        ? cache.loadAsync(key, transaction, null)
+                        : cache.load(key, transaction);
                 load = missed -> begun;
             }
             errors.lookupSucceeded(cache);

@@ -23,7 +23,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -153,23 +152,26 @@ final class SpringCache extends JCacheCache {
     }
 
     /** Begins a load; blocks only to open the cache. */
-    GuardedLoad load(
-            Object key, @Nullable CacheTransaction transaction, Function<GuardedLoad.Request, GuardedLoad> begin) {
-        return cache.call(opened -> begin.apply(request(opened, key, transaction)));
+    GuardedLoad load(Object key, @Nullable CacheTransaction transaction) {
+        return cache.call(opened -> request(opened, key, transaction).begin(null));
     }
 
-    private GuardedLoad.Request request(
-            ConcordCache<Object, Object> opened, Object key, @Nullable CacheTransaction transaction) {
-        return new GuardedLoad.Request(target, CacheAccess.of(opened), key, transaction);
+    /** Like {@link #load}, for a value that other threads may compute, since the mark or from now on. */
+    GuardedLoad loadAsync(Object key, @Nullable CacheTransaction transaction, @Nullable ReadMark since) {
+        return cache.call(opened -> new GuardedLoad.Request(
+                        target, CacheAccess.of(opened), key, transaction, transactions.asynchronousLag())
+                .begin(since));
+    }
+
+    private GuardedLoad.Request request(ConcordCache<?, ?> opened, Object key, @Nullable CacheTransaction transaction) {
+        return new GuardedLoad.Request(target, CacheAccess.of(opened), key, transaction, transactions.lag());
     }
 
     /** See {@link GuardedLoad.Request#beginRefresh}. */
     @Nullable
     GuardedLoad beginRefresh(Object key, @Nullable CacheTransaction transaction) {
         ConcordCache<?, ?> opened = needsRefreshes ? inspected : null;
-        return opened == null
-                ? null
-                : new GuardedLoad.Request(target, CacheAccess.of(opened), key, transaction).beginRefresh();
+        return opened == null ? null : request(opened, key, transaction).beginRefresh();
     }
 
     void warnIfRefreshed() {

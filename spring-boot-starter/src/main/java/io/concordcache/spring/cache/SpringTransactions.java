@@ -1,6 +1,7 @@
 package io.concordcache.spring.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.concordcache.raft.jdbc.DriverConnections;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.ReadMark;
 import io.concordcache.transactions.TransactionCoordinator;
@@ -29,7 +30,11 @@ import org.springframework.util.ClassUtils;
 
 /** Binds a {@link CacheTransaction} to each thread-bound transaction. Loaded only with Spring's transaction support. Thread-safe. */
 final class SpringTransactions {
+    private static final boolean HAS_JDBC = ClassUtils.isPresent(
+            "org.springframework.jdbc.datasource.ConnectionHolder", SpringTransactions.class.getClassLoader());
+
     private final TransactionCoordinator coordinator;
+    private final @Nullable ReplicaReads replicas;
     private final TransactionAttributeSource attributes = new AnnotationTransactionAttributeSource(false);
 
     /** The start of the first transaction of each persistence context, by its resource holder. Open-in-view keeps one for a whole request. */
@@ -39,8 +44,14 @@ final class SpringTransactions {
             .<Object, ReadMark>build()
             .asMap();
 
-    SpringTransactions(TransactionCoordinator coordinator) {
+    SpringTransactions(TransactionCoordinator coordinator, ReplicaSettings settings) {
         this.coordinator = coordinator;
+        this.replicas = HAS_JDBC && !settings.lag().isZero() ? new ReplicaReads(settings) : null;
+    }
+
+    @Nullable
+    ReplicaReads replicas() {
+        return replicas;
     }
 
     boolean beginsTransaction(Method method, Class<?> targetClass) {
@@ -71,6 +82,10 @@ final class SpringTransactions {
             listeners.add(new TransactionExecutionListener() {
                 @Override
                 public void beforeRollback(TransactionExecution transaction) {
+                    if (TransactionSynchronizationManager.getResource(SpringTransactions.this)
+                            instanceof Completion bound) {
+                        bound.isEndingNested = transaction.isNested();
+                    }
                     if (transaction instanceof AbstractTransactionStatus status
                             && status.isLocalRollbackOnly()
                             && !status.isReadOnly()) {
@@ -83,6 +98,9 @@ final class SpringTransactions {
                     if (failure == null) {
                         var unused = completion(transaction.isNewTransaction());
                         markPersistenceContext(bean);
+                        if (replicas != null) {
+                            replicas.afterBegin();
+                        }
                     }
                 }
             });
@@ -150,6 +168,11 @@ final class SpringTransactions {
         /** If Spring has only joined a JTA transaction, its {@code afterCommit} comes before the commit. */
         private boolean isOwnedBySpring;
 
+        private boolean isEndingNested;
+
+        /** Whether the database rolls back although the commit succeeds. */
+        private boolean isAborted;
+
         Completion(CacheTransaction.Mode mode) {
             this.mode = mode;
             this.scope = coordinator.begin(mode);
@@ -173,6 +196,10 @@ final class SpringTransactions {
         @Override
         public void savepointRollback(Object savepoint) {
             scope.rollBackTo(savepoints.getOrDefault(savepoint, 0L));
+            if (!isEndingNested && mode == CacheTransaction.Mode.READ_WRITE) {
+                coordinator.afterSilentRollback(); // by the application itself, so no exception follows
+            }
+            isEndingNested = false;
         }
 
         @Override
@@ -190,6 +217,14 @@ final class SpringTransactions {
         /** A callback that throws skips those behind it, so the last one does. */
         @Override
         public void beforeCompletion() {
+            if (replicas != null) {
+                replicas.inspect();
+            }
+            isAborted = HAS_JDBC
+                    && mode == CacheTransaction.Mode.READ_WRITE
+                    && (!scope.isEmpty() || InvocationScope.current() != null)
+                    && BoundConnection.all().stream()
+                            .anyMatch(bound -> DriverConnections.isAborted(bound.connection()));
             if (!isOwnedBySpring) {
                 unbind();
             } else if (!scope.isEmpty()) {
@@ -206,8 +241,11 @@ final class SpringTransactions {
 
         @Override
         public void afterCommit() {
+            if (isAborted) {
+                coordinator.afterSilentRollback();
+            }
             if (isOwnedBySpring) {
-                failure = scope.complete(true);
+                failure = scope.complete(!isAborted);
             }
         }
 
@@ -218,7 +256,7 @@ final class SpringTransactions {
             if (status != STATUS_COMMITTED && isOwnedBySpring && mode == CacheTransaction.Mode.READ_WRITE) {
                 coordinator.afterRollback(name);
             }
-            var unused = scope.complete(status == STATUS_COMMITTED); // the scope has logged it
+            var unused = scope.complete(status == STATUS_COMMITTED && !isAborted); // the scope has logged it
         }
 
         private void unbind() {

@@ -86,8 +86,8 @@ final class SynchronizedLoad {
             }
             return null;
         }
-        // The cache guards the time since the loader began, but not an older snapshot or persistence context.
-        return !request.mayReadOlderData() || load.isShareable() ? value : null;
+        // The cache guards the time since the loader began, but not an older snapshot, persistence context or replica.
+        return !load.mayLagBehind() && (!request.mayReadOlderData() || load.isShareable()) ? value : null;
     }
 
     private @Nullable Object afterCommit() {

@@ -3,6 +3,7 @@ package io.concordcache.spring.cache;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.ReadMark;
+import io.concordcache.transactions.SourceLag;
 import io.concordcache.transactions.TransactionCoordinator;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -22,11 +23,8 @@ final class TransactionTracker {
     private static final int CALLER_FRAMES = 12;
 
     private final TransactionCoordinator coordinator = new TransactionCoordinator(Duration.ZERO);
-    private final @Nullable SpringTransactions spring = ClassUtils.isPresent(
-                    "org.springframework.transaction.TransactionExecutionListener",
-                    TransactionTracker.class.getClassLoader())
-            ? new SpringTransactions(coordinator)
-            : null;
+    private final @Nullable SpringTransactions spring;
+    private final @Nullable ReplicaReads replicas;
     private final Supplier<CacheErrorHandler> errorHandler;
     private final boolean guardsDirectPuts;
 
@@ -36,6 +34,13 @@ final class TransactionTracker {
      */
     TransactionTracker(Environment environment, Supplier<CacheErrorHandler> errorHandler) {
         this.errorHandler = errorHandler;
+        ReplicaSettings settings = ReplicaSettings.of(environment);
+        spring = ClassUtils.isPresent(
+                        "org.springframework.transaction.TransactionExecutionListener",
+                        TransactionTracker.class.getClassLoader())
+                ? new SpringTransactions(coordinator, settings)
+                : null;
+        replicas = spring == null ? null : spring.replicas();
         String choice = environment.getProperty(DIRECT_PUTS, "spring");
         guardsDirectPuts = switch (choice.strip().toLowerCase(Locale.ROOT)) {
             case "spring" -> false;
@@ -65,10 +70,28 @@ final class TransactionTracker {
         return spring == null ? null : spring.persistenceContextMark();
     }
 
-    /** Follows the transactions of the bean, if it is a transaction manager. */
+    SourceLag lag() {
+        return replicas == null ? SourceLag.NONE : replicas::watchThread;
+    }
+
+    SourceLag asynchronousLag() {
+        return replicas == null ? SourceLag.NONE : replicas::watchAllThreads;
+    }
+
+    /** See {@link ReplicaSources#findPrimaries}. */
+    void findPrimaries() {
+        if (replicas != null) {
+            replicas.findPrimaries();
+        }
+    }
+
+    /** Follows the bean, if it is a transaction manager or a data source. */
     void observe(Object bean) {
         if (spring != null) {
             spring.observe(bean);
+        }
+        if (replicas != null) {
+            replicas.observe(bean);
         }
     }
 

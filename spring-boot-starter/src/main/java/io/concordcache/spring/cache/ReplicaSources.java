@@ -1,0 +1,147 @@
+package io.concordcache.spring.cache;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.concordcache.raft.jdbc.ReplicaDetector;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Decides which connections of an application's data sources lead to read replicas. Loaded only with Spring JDBC. Thread-safe. */
+final class ReplicaSources {
+    private static final System.Logger LOG = System.getLogger(ReplicaSources.class.getName());
+    private static final long SAMPLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private record Sample(boolean isReplica, long nanos) {}
+
+    private final ReplicaSettings settings;
+    private final ReplicaDetector unrelatedServers = new ReplicaDetector();
+    private final Set<AbstractRoutingDataSource> routers = new CopyOnWriteArraySet<>();
+
+    /** The data sources whose targets hold the same data, so that a server without writes is a replica. Other routers may select tenants. */
+    private final Map<DataSource, ReplicaDetector> replicated = new ConcurrentHashMap<>();
+
+    private final Map<DataSource, Sample> samples = Caffeine.newBuilder()
+            .weakKeys()
+            .executor(Runnable::run)
+            .<DataSource, Sample>build()
+            .asMap();
+
+    ReplicaSources(ReplicaSettings settings) {
+        this.settings = settings;
+    }
+
+    void register(DataSource source) {
+        AbstractRoutingDataSource router = unwrap(source, AbstractRoutingDataSource.class);
+        LazyConnectionDataSourceProxy lazy = unwrap(source, LazyConnectionDataSourceProxy.class);
+        if (router != null) {
+            routers.add(router);
+        }
+        if (lazy != null && hasReadOnlyTarget(lazy)) {
+            replicated.putIfAbsent(lazy, new ReplicaDetector());
+        } else if (router != null && settings.isExplicit()) {
+            replicated.putIfAbsent(router, new ReplicaDetector());
+        }
+    }
+
+    private static boolean hasReadOnlyTarget(LazyConnectionDataSourceProxy lazy) {
+        DirectFieldAccessor fields = new DirectFieldAccessor(lazy);
+        return fields.isReadableProperty("readOnlyDataSource") && fields.getPropertyValue("readOnlyDataSource") != null;
+    }
+
+    /** Shows each detector its primary, which an instance that only reads would never use. Blocks. */
+    void findPrimaries() {
+        replicated.forEach((source, detector) -> {
+            try (Connection connection = source.getConnection()) {
+                // Fetched here, so that an unavailable database costs one timeout.
+                var unused = detector.isReplica(
+                        connection instanceof ConnectionProxy lazy ? lazy.getTargetConnection() : connection);
+            } catch (SQLException | RuntimeException e) {
+                LOG.log(System.Logger.Level.DEBUG, "The primary database is unknown until the first write", e);
+            }
+        });
+    }
+
+    /** Classifies a connection of the calling thread. */
+    boolean isReplica(@Nullable DataSource source, Connection connection) {
+        ReplicaDetector detector = source == null || replicated.isEmpty() ? null : detectorOf(source);
+        if (detector == null) {
+            return unrelatedServers.reportsReplica(connection);
+        }
+        return TransactionSynchronizationManager.isActualTransactionActive()
+                        && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+                ? detector.isReplica(connection)
+                : detector.isReplicaWhenReadOnly(connection);
+    }
+
+    private @Nullable ReplicaDetector detectorOf(DataSource source) {
+        DataSource lazy = unwrap(source, LazyConnectionDataSourceProxy.class);
+        DataSource key =
+                lazy != null && replicated.containsKey(lazy) ? lazy : unwrap(source, AbstractRoutingDataSource.class);
+        return key == null ? null : replicated.get(key);
+    }
+
+    /** Makes each router run the listener when it selects a replica outside a transaction. */
+    void observeRouters(Runnable listener) {
+        routers.forEach(router -> observe(router, router, listener));
+    }
+
+    private void observe(DataSource root, AbstractRoutingDataSource router, Runnable listener) {
+        ObservedRoutes.install(router, target -> {
+            if (TransactionSynchronizationManager.isActualTransactionActive()) {
+                return;
+            }
+            AbstractRoutingDataSource nested = unwrap(target, AbstractRoutingDataSource.class);
+            if (nested != null) {
+                observe(root, nested, listener);
+            } else if (isReplicaPool(root, target)) {
+                listener.run();
+            }
+        });
+    }
+
+    /** Borrows a connection once a minute, just before the caller does. A pool that has never answered may be a replica's. */
+    private boolean isReplicaPool(DataSource root, DataSource pool) {
+        Sample last = samples.get(pool);
+        if (last != null && System.nanoTime() - last.nanos < SAMPLE_NANOS) {
+            return last.isReplica;
+        }
+        boolean isReplica = last == null || last.isReplica;
+        try (Connection connection = pool.getConnection()) {
+            isReplica = isReplica(root, connection);
+        } catch (SQLException | RuntimeException e) {
+            LOG.log(System.Logger.Level.DEBUG, "A target of a routing data source could not be inspected", e);
+        }
+        samples.put(pool, new Sample(isReplica, System.nanoTime()));
+        return isReplica;
+    }
+
+    private static <T extends DataSource> @Nullable T unwrap(DataSource source, Class<T> type) {
+        DataSource current = source;
+        while (!type.isInstance(current) && current instanceof DelegatingDataSource delegating) {
+            current = delegating.getTargetDataSource();
+        }
+        if (type.isInstance(current)) {
+            return type.cast(current);
+        }
+        try {
+            // A router would select a target to answer.
+            return current != null && !(current instanceof AbstractRoutingDataSource) && current.isWrapperFor(type)
+                    ? current.unwrap(type)
+                    : null;
+        } catch (SQLException | RuntimeException e) {
+            return null;
+        }
+    }
+}

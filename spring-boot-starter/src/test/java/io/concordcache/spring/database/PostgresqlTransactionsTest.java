@@ -1,0 +1,273 @@
+package io.concordcache.spring.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.concordcache.hibernate.PostgresqlServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.transaction.annotation.Isolation;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Isolation levels, rollbacks and plain SQL in Spring's transactions. */
+@Tag("system")
+@Tag("one-version")
+@Timeout(120)
+class PostgresqlTransactionsTest {
+    private static PostgresqlServer server;
+
+    private final String url = Bank.createDatabase(server) + CountingSockets.PARAMETER;
+    private final HikariDataSource pool = Bank.pool(url);
+
+    /** Where a transaction begins. */
+    enum Surrounding {
+        NOTHING,
+        TRANSACTION,
+        VIEW,
+        USED_VIEW;
+
+        <T> T run(Bank bank, Supplier<T> work) {
+            Supplier<T> afterAQuery = () -> {
+                bank.entities()
+                        .createQuery("select count(*) from Card", Long.class)
+                        .getSingleResult();
+                return work.get();
+            };
+            return switch (this) {
+                case NOTHING -> work.get();
+                case TRANSACTION -> bank.write(afterAQuery);
+                case VIEW -> bank.inView(work);
+                case USED_VIEW -> bank.inView(afterAQuery);
+            };
+        }
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        server = new PostgresqlServer(directory);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        server.close();
+    }
+
+    @AfterEach
+    void closePool() {
+        pool.close();
+    }
+
+    /** Returns a read-write and a read-only transaction. */
+    private static List<TransactionTemplate> transactions(Bank bank, Isolation isolation) {
+        List<TransactionTemplate> both = List.of(bank.newTransaction(), bank.newTransaction());
+        both.forEach(transaction -> transaction.setIsolationLevel(isolation.value()));
+        both.get(1).setReadOnly(true);
+        return both;
+    }
+
+    private static long cachedAccount(Bank bank) {
+        long id = bank.unusedId();
+        bank.read(() -> bank.account(id));
+        assertThat(bank.entities().getEntityManagerFactory().getCache().contains(Account.class, id))
+                .isTrue();
+        return id;
+    }
+
+    private static int sumDuringATransfer(Bank bank, Surrounding surrounding, TransactionTemplate transaction) {
+        long from = cachedAccount(bank);
+        long to = cachedAccount(bank);
+        int sum = surrounding.run(
+                bank,
+                () -> transaction.execute(status -> {
+                    int first = bank.account(from).balance;
+                    bank.write(() -> {
+                        bank.account(from).balance -= 50;
+                        return bank.account(to).balance += 50;
+                    });
+                    bank.read(() -> bank.account(to));
+                    return first + bank.account(to).balance;
+                }));
+        assertThat(bank.read(() -> bank.account(to).balance)).isEqualTo(150);
+        return sum;
+    }
+
+    private static void depositTwice(Bank bank, Surrounding surrounding, TransactionTemplate transaction) {
+        long id = cachedAccount(bank);
+        surrounding.run(
+                bank,
+                () -> transaction.execute(outer -> {
+                    Account account = bank.account(id);
+                    transaction.execute(inner -> bank.account(id).balance += 10);
+                    return account.balance += 20;
+                }));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void isolationLevelsAreRespected(boolean isLazy) {
+        Bank.withSecondLevelCache(isLazy ? new LazyConnectionDataSourceProxy(pool) : pool)
+                .run(context -> {
+                    Bank bank = new Bank(context);
+                    SoftAssertions softly = new SoftAssertions();
+                    for (Surrounding surrounding : Surrounding.values()) {
+                        for (Isolation isolation : List.of(Isolation.REPEATABLE_READ, Isolation.SERIALIZABLE)) {
+                            List<TransactionTemplate> both = transactions(bank, isolation);
+                            both.forEach(
+                                    transaction -> softly.assertThat(sumDuringATransfer(bank, surrounding, transaction))
+                                            .as("%s in %s", transaction, surrounding)
+                                            .isEqualTo(200));
+                            softly.assertThatThrownBy(
+                                            () -> depositTwice(bank, surrounding, both.get(0)),
+                                            "%s in %s",
+                                            isolation,
+                                            surrounding)
+                                    .isInstanceOf(ConcurrencyFailureException.class);
+                        }
+                    }
+                    softly.assertAll();
+                });
+    }
+
+    private static Map<String, Integer> roundTripsOfMisses(ApplicationContextRunner application) {
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        application.run(context -> {
+            Bank bank = new Bank(context);
+            for (Surrounding surrounding : Surrounding.values()) {
+                for (Isolation isolation :
+                        List.of(Isolation.DEFAULT, Isolation.REPEATABLE_READ, Isolation.SERIALIZABLE)) {
+                    for (TransactionTemplate transaction : transactions(bank, isolation)) {
+                        Supplier<Integer> miss = () -> transaction.execute(status -> {
+                            long id = bank.unusedId();
+                            return bank.balances.get(id, () -> bank.account(id).balance);
+                        });
+                        counts.put(
+                                transaction + " in " + surrounding,
+                                CountingSockets.roundTrips(() -> surrounding.run(bank, miss)));
+                    }
+                }
+            }
+        });
+        return counts;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void aTransactionNeedsNoMoreRoundTripsThanWithoutACache(boolean isLazy) {
+        DataSource source = isLazy ? new LazyConnectionDataSourceProxy(pool) : new DelegatingDataSource(pool);
+        Map<String, Integer> uncached = roundTripsOfMisses(
+                Bank.withJpa(source).withPropertyValues("concord.enabled=false", "spring.cache.type=none"));
+        assertThat(uncached).doesNotContainValue(0);
+        assertThat(roundTripsOfMisses(Bank.withSecondLevelCache(source)))
+                .allSatisfy((name, count) -> assertThat(count).as(name).isEqualTo(uncached.get(name)));
+    }
+
+    @Test
+    void hibernateCachesNoRolledBackFlush() {
+        Bank.withSecondLevelCache(new LazyConnectionDataSourceProxy(pool)).run(context -> {
+            Bank bank = new Bank(context);
+            for (Runnable rollback : List.<Runnable>of(
+                    () -> bank.jdbc.execute("rollback to savepoint s"), bank::ignoreAFailedStatement)) {
+                long id = cachedAccount(bank);
+                bank.newTransaction().executeWithoutResult(status -> {
+                    bank.jdbc.execute("savepoint s");
+                    bank.account(id).balance = 70;
+                    bank.entities().find(Account.Card.class, id).balance = 70;
+                    bank.entities().flush();
+                    bank.entities().clear();
+                    assertThat(bank.account(id).balance).isEqualTo(70);
+                    rollback.run();
+                });
+                assertThat(bank.account(id).balance).isEqualTo(100);
+                assertThat(bank.entities().find(Account.Card.class, id).balance).isEqualTo(100);
+            }
+        });
+    }
+
+    private static void assertNothingIsPublished(Bank bank, Function<Supplier<Integer>, Integer> rollingBack) {
+        for (var method : List.<BiFunction<Long, Supplier<Integer>, Integer>>of(
+                bank.balances::put, bank.balances::get, bank.balances::getOnce, bank.balances::getByJsr107)) {
+            long inside = bank.unusedId();
+            long around = bank.unusedId();
+            assertThat(rollingBack.apply(() -> method.apply(inside, () -> bank.update(inside, 70))))
+                    .isEqualTo(70);
+            assertThat(method.apply(around, () -> rollingBack.apply(() -> bank.update(around, 70))))
+                    .isEqualTo(70);
+            assertThat(bank.balances.get(inside, () -> bank.select(inside)))
+                    .as("inside")
+                    .isEqualTo(100);
+            assertThat(bank.balances.get(around, () -> bank.select(around)))
+                    .as("around")
+                    .isEqualTo(100);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMethodPublishesNothingAfterASilentRollback(boolean hasJpa) {
+        (hasJpa ? Bank.withJpa(new LazyConnectionDataSourceProxy(pool)) : Bank.withJdbc(pool)).run(context -> {
+            Bank bank = new Bank(context);
+            assertNothingIsPublished(
+                    bank,
+                    work -> bank.write(() -> {
+                        int result = work.get();
+                        bank.ignoreAFailedStatement();
+                        return result;
+                    }));
+        });
+    }
+
+    @Test
+    void aMethodPublishesNothingAfterARollbackToASavepoint() {
+        Bank.withJdbc(pool).run(context -> {
+            Bank bank = new Bank(context);
+            assertNothingIsPublished(
+                    bank,
+                    work -> bank.newTransaction().execute(status -> {
+                        Object savepoint = status.createSavepoint();
+                        int result = work.get();
+                        status.rollbackToSavepoint(savepoint);
+                        return result;
+                    }));
+        });
+    }
+
+    @Test
+    void aTransactionSeesItsOwnJdbcTemplateUpdate() {
+        Bank.withSecondLevelCache(pool)
+                .withPropertyValues(
+                        "spring.jpa.hibernate.ddl-auto=update",
+                        "spring.jpa.properties.hibernate.cache.concord.sql-changes=all")
+                .run(context -> {
+                    Bank bank = new Bank(context);
+                    await().until(() -> CountingSockets.roundTrips(() -> bank.account(1)) == 0);
+                    bank.write(() -> {
+                        bank.update(1, 70);
+                        return bank.account(1).name = "renamed";
+                    });
+                    assertThat(bank.select(1)).isEqualTo(70);
+                });
+    }
+}

@@ -1,0 +1,383 @@
+package io.concordcache.spring.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.concordcache.hibernate.PostgresqlReplica;
+import io.concordcache.hibernate.PostgresqlServer;
+import io.concordcache.raft.jdbc.ReplicaDetector;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.jdbc.PgConnection;
+import org.postgresql.jdbc.PgDatabaseMetaData;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Reads a row from a paused streaming replica after its update. With a lag of zero, the canaries must find stale entries. */
+@Tag("system")
+@Tag("one-version")
+@Timeout(120)
+class ReplicaTest {
+    private static final String NO_LAG = "concord.replica-lag=0s";
+    private static final String SAME_ROWS = "spring.jpa.properties.hibernate.cache.concord.database=bank";
+
+    private static PostgresqlServer server;
+    private static PostgresqlReplica replica;
+
+    private final String url = Bank.createDatabase(server);
+    private final HikariDataSource primaryPool = Bank.pool(url);
+    private final HikariDataSource replicaPool = Bank.pool(replica.url(url));
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        server = new PostgresqlServer(directory);
+        replica = server.startReplica();
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        replica.close();
+        server.close();
+    }
+
+    @BeforeEach
+    void pause() {
+        replica.pause();
+    }
+
+    @AfterEach
+    void closePools() {
+        replica.resume();
+        primaryPool.close();
+        replicaPool.close();
+    }
+
+    private static Map<String, LongFunction<Integer>> methods(Bank bank, LongFunction<Integer> query) {
+        Balances balances = bank.balances;
+        Map<String, BiFunction<Long, Supplier<Integer>, Integer>> annotations = Map.of(
+                "plain", balances::get,
+                "sync", balances::getOnce,
+                "JSR-107", balances::getByJsr107,
+                "nested", (id, body) -> balances.get(id, () -> balances.getOnce(-id, body)));
+        Map<String, LongFunction<Integer>> methods = new LinkedHashMap<>();
+        annotations.forEach((name, cached) -> {
+            LongFunction<Integer> around = id -> cached.apply(id, () -> bank.read(() -> query.apply(id)));
+            methods.put(name + " inside", id -> bank.read(() -> cached.apply(id, () -> query.apply(id))));
+            methods.put(name + " around", around);
+            methods.put(name + " in a writer", id -> bank.write(() -> around.apply(id)));
+        });
+        methods.put(
+                "async",
+                id -> balances.getAsync(id, () -> bank.read(() -> query.apply(id)))
+                        .join());
+        methods.put(
+                "async sync",
+                id -> balances.getAsyncOnce(id, () -> bank.read(() -> query.apply(id)))
+                        .join());
+        methods.put(
+                "a hit on a private load",
+                id -> bank.write(() -> {
+                    Supplier<Integer> inner = () -> balances.get(-id, () -> bank.read(() -> query.apply(id)));
+                    assertThat(inner.get()).isPositive();
+                    return balances.get(id, inner);
+                }));
+        return methods;
+    }
+
+    private static Map<String, LongFunction<Integer>> jpaMethods(Bank bank) {
+        Map<String, LongFunction<Integer>> methods = methods(bank, id -> bank.account(id).balance);
+        methods(bank, bank::select).forEach((name, method) -> methods.put(name + " with JdbcTemplate", method));
+        methods.put(
+                "open-in-view",
+                id -> bank.inView(() -> {
+                    bank.read(() -> bank.account(id));
+                    return bank.balances.get(id, () -> bank.account(id).balance);
+                }));
+        return methods;
+    }
+
+    /** Returns the names of the methods that cache their result after an update. */
+    private static List<String> caching(Bank bank, Map<String, LongFunction<Integer>> methods, int result) {
+        List<String> caching = new ArrayList<>();
+        methods.forEach((name, method) -> {
+            long id = bank.unusedId();
+            bank.balances.change(id, () -> bank.write(() -> bank.update(id, 70)));
+            assertThat(method.apply(id)).as(name).isEqualTo(result);
+            if (bank.balances.get(id, () -> -1) == result) {
+                caching.add(name);
+            }
+        });
+        return caching;
+    }
+
+    private static void assertNoneIsCached(Bank bank, Map<String, LongFunction<Integer>> methods) {
+        assertThat(caching(bank, methods, 100)).isEmpty();
+    }
+
+    private static void assertAllAreCached(Bank bank, Map<String, LongFunction<Integer>> methods, int result) {
+        assertThat(caching(bank, methods, result)).containsExactlyInAnyOrderElementsOf(methods.keySet());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aMethodCachesOnlyWhatItReadsFromThePrimary(Routing routing) {
+        Bank.withJdbc(routing.of(primaryPool, replicaPool)).run(context -> {
+            Bank bank = new Bank(context);
+            assertNoneIsCached(bank, methods(bank, bank::select));
+            assertAllAreCached(bank, Map.of("primary", id -> bank.balances.get(id, () -> bank.select(id))), 70);
+        });
+    }
+
+    @Test
+    void aMethodWithJpaCachesNoOldRow() {
+        checkJpaMethods(Routing.READ_ONLY_DATA_SOURCE);
+    }
+
+    @Test
+    @Tag("long")
+    void aMethodWithJpaCachesNoOldRowOfARouter() {
+        checkJpaMethods(Routing.ROUTER);
+    }
+
+    private void checkJpaMethods(Routing routing) {
+        Bank.withJpa(routing.of(primaryPool, replicaPool)).run(context -> {
+            Bank bank = new Bank(context);
+            assertNoneIsCached(bank, jpaMethods(bank));
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void canaryOfMethods() {
+        Bank.withJpa(Routing.ROUTER.of(primaryPool, replicaPool))
+                .withPropertyValues(NO_LAG)
+                .run(context -> {
+                    Bank bank = new Bank(context);
+                    assertAllAreCached(bank, jpaMethods(bank), 100);
+                });
+    }
+
+    @Test
+    void aRouterIsFollowedWithoutATransaction() {
+        AtomicBoolean readsPrimary = new AtomicBoolean();
+        AbstractRoutingDataSource router = Routing.router(
+                replicaPool,
+                primaryPool,
+                () -> readsPrimary.get() || TransactionSynchronizationManager.isActualTransactionActive());
+        replicaPool.setMaximumPoolSize(1);
+        Bank.withJdbc(new LazyConnectionDataSourceProxy(router)).run(context -> {
+            Bank bank = new Bank(context);
+            Map<String, LongFunction<Integer>> methods = Map.of(
+                    "plain", id -> bank.balances.get(id, () -> bank.select(id)),
+                    "async",
+                            id -> bank.balances
+                                    .getAsync(id, () -> bank.select(id))
+                                    .join());
+            assertNoneIsCached(bank, methods);
+            router.initialize();
+            assertNoneIsCached(bank, methods);
+            readsPrimary.set(true);
+            assertAllAreCached(bank, methods, 70);
+            assertThat(router.getResolvedDataSources().get(true)).isSameAs(primaryPool);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void onlyAChangedKeyIsUncachedAndOnlyForTheLag() {
+        Bank.withJdbc(Routing.ROUTER.of(primaryPool, replicaPool))
+                .withPropertyValues("concord.replica-lag=3s")
+                .run(context -> {
+                    Bank bank = new Bank(context);
+                    AtomicInteger runs = new AtomicInteger();
+                    LongFunction<Integer> method = id ->
+                            bank.read(() -> bank.balances.get(id, () -> bank.select(id) + runs.incrementAndGet()));
+                    await().untilAsserted(
+                                    () -> assertThat(List.of(method.apply(200))).contains(method.apply(200)));
+                    assertNoneIsCached(
+                            bank,
+                            Map.of("changed", id -> bank.read(() -> bank.balances.get(id, () -> bank.select(id)))));
+                    methods(bank, bank::select).forEach((name, unchanged) -> {
+                        long id = bank.unusedId();
+                        assertThat(unchanged.apply(id)).as(name).isEqualTo(bank.balances.get(id, () -> -1));
+                    });
+                    bank.balances.change(200, () -> {});
+                    await().untilAsserted(
+                                    () -> assertThat(List.of(method.apply(200))).contains(method.apply(200)));
+                });
+    }
+
+    @Test
+    void aSecondPoolOnThePrimaryLosesNoHitAndIsFetchedOnlyForStatements() {
+        replicaPool.setJdbcUrl(url + "&ApplicationName=reader");
+        replicaPool.setReadOnly(true);
+        Bank.withJpa(Routing.READ_ONLY_DATA_SOURCE.of(primaryPool, replicaPool)).run(context -> {
+            Bank bank = new Bank(context);
+            assertAllAreCached(bank, methods(bank, id -> 70), 70);
+            assertThat(replicaPool.isRunning()).isFalse();
+            assertAllAreCached(bank, jpaMethods(bank), 70);
+        });
+    }
+
+    @Test
+    void aRouterBetweenTenantsLosesNoHit() {
+        replicaPool.setJdbcUrl(Bank.createDatabase(server));
+        Bank.withJdbc(Routing.ROUTER.of(primaryPool, replicaPool)).run(context -> {
+            Bank bank = new Bank(context);
+            assertAllAreCached(bank, methods(bank, bank::select), 100);
+        });
+    }
+
+    /** Another database stands for a logical replica, which does not report itself. */
+    @ParameterizedTest
+    @CsvSource({"READ_ONLY_DATA_SOURCE, concord.enabled=true", "ROUTER, concord.replica-lag=1m"})
+    void aLogicalReplicaIsDetectedBeforeAnyWrite(Routing routing, String property) {
+        replicaPool.setJdbcUrl(Bank.createDatabase(server));
+        Bank.withJdbc(routing.of(primaryPool, replicaPool))
+                .withPropertyValues(property)
+                .run(context -> {
+                    Bank bank = new Bank(context);
+                    bank.balances.change(1, () -> {});
+                    bank.read(() -> bank.balances.get(1, () -> bank.select(1)));
+                    assertThat(bank.balances.get(1, () -> 70)).isEqualTo(70);
+                });
+    }
+
+    @Test
+    void aServerWithoutTheParameterStatusIsAskedOutsideTheTransaction() throws SQLException {
+        try (Connection real = DriverManager.getConnection(replica.url(url) + CountingSockets.PARAMETER)) {
+            Connection older = (Connection) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {BaseConnection.class},
+                    (proxy, method, arguments) -> switch (method.getName()) {
+                        case "getParameterStatus" -> null;
+                        case "unwrap" -> proxy;
+                        case "getMetaData" ->
+                            new PgDatabaseMetaData(real.unwrap(PgConnection.class)) {
+                                @Override
+                                public Connection getConnection() {
+                                    return (Connection) proxy;
+                                }
+                            };
+                        default -> method.invoke(real, arguments);
+                    });
+            real.setAutoCommit(false);
+            assertThat(CountingSockets.roundTrips(() -> new ReplicaDetector().isReplica(real)))
+                    .isZero();
+            assertThat(CountingSockets.roundTrips(() ->
+                            assertThat(new ReplicaDetector().isReplica(older)).isTrue()))
+                    .isPositive();
+            real.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ); // fails in a transaction
+
+            Savepoint savepoint = real.setSavepoint();
+            assertThat(new ReplicaDetector().isReplica(older)).isTrue();
+            real.rollback(savepoint); // fails if the transaction has ended
+        }
+    }
+
+    /** Returns the kinds of data for which a transaction on the primary finds what the replica had. */
+    private static List<String> staleInHibernate(Bank bank) {
+        Map<String, Supplier<Boolean>> isFresh = Map.of(
+                "versioned", () -> bank.entities().find(Account.Card.class, 1L).balance == 70,
+                "unversioned", () -> bank.account(1).balance == 70,
+                "deleted", () -> bank.entities().find(Account.Card.class, 2L) == null,
+                "collection", () -> bank.account(2).tags.contains("new"),
+                "query",
+                        () -> bank.entities()
+                                        .createQuery("select min(balance) from Card", Integer.class)
+                                        .setHint("org.hibernate.cacheable", true)
+                                        .getSingleResult()
+                                == 70);
+        bank.write(() -> {
+            bank.entities().find(Account.Card.class, 1L).balance = 70;
+            bank.entities().remove(bank.entities().find(Account.Card.class, 2L));
+            bank.account(1).balance = 70;
+            return bank.account(2).tags.add("new");
+        });
+        bank.entities().getEntityManagerFactory().getCache().evict(Account.class, 1L); // the commit has cached it
+        isFresh.values().forEach(bank::read);
+        isFresh.values().forEach(check -> bank.inView(() -> bank.read(check)));
+        isFresh.values()
+                .forEach(check -> bank.inView(() -> {
+                    bank.read(() -> bank.select(3)); // the request keeps this connection
+                    return check.get();
+                }));
+        return isFresh.keySet().stream()
+                .filter(kind -> !bank.write(isFresh.get(kind)))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void hibernateCachesNoOldRow(Routing routing) {
+        Bank.withSecondLevelCache(routing.of(primaryPool, replicaPool))
+                .withPropertyValues(SAME_ROWS)
+                .run(context -> assertThat(staleInHibernate(new Bank(context))).isEmpty());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void hibernateCachesNoOldRowOfALogicalReplica(Routing routing) {
+        replicaPool.setJdbcUrl(Bank.createDatabase(server));
+        hibernateCachesNoOldRow(routing);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void canaryOfHibernate(Routing routing) {
+        Bank.withSecondLevelCache(routing.of(primaryPool, replicaPool))
+                .withPropertyValues(SAME_ROWS, NO_LAG)
+                .run(context ->
+                        assertThat(staleInHibernate(new Bank(context))).contains("unversioned", "collection", "query"));
+    }
+
+    @Test
+    @Tag("long")
+    void hibernateHitsWithoutAConnectionAndCachesUnchangedRows() {
+        Bank.withSecondLevelCache(Routing.READ_ONLY_DATA_SOURCE.of(primaryPool, replicaPool))
+                .withPropertyValues("concord.replica-lag=200ms")
+                .run(context -> {
+                    Bank bank = new Bank(context);
+                    bank.write(() -> bank.account(1));
+                    bank.read(() -> bank.account(1));
+                    assertThat(replicaPool.isRunning()).isFalse();
+                    await().until(() -> {
+                        bank.read(() -> bank.account(2));
+                        return bank.entities()
+                                .getEntityManagerFactory()
+                                .getCache()
+                                .contains(Account.class, 2L);
+                    });
+                });
+    }
+}
