@@ -49,13 +49,13 @@ final class PostgresqlSystemCatalog implements Catalog {
                 select w.position, w.id::oid, false from unnest(?::int[], ?::bigint[]) w(position, id)
                 union select tree.position, i.inhrelid, true from tree join pg_catalog.pg_inherits i on i.inhparent = tree.id)
             select tree.position, g.tgtype & 4 > 0, g.tgtype & 16 > 0 or (is_part and g.tgtype & 4 > 0),
-                   case when g.tgtype & 3 = 3 and l.lanname = 'plpgsql' then p.prosrc end
+                   case when l.lanname = 'plpgsql' then p.prosrc end, g.tgtype & 3 = 3
             from tree
             join pg_catalog.pg_trigger g on g.tgrelid = tree.id and not g.tgisinternal and g.tgenabled in ('O', 'A')
             join pg_catalog.pg_proc p on p.oid = g.tgfoid and p.proname <> 'concord_record_change'
             join pg_catalog.pg_language l on l.oid = p.prolang
             union
-            select tree.position, r.ev_type = '3', r.ev_type = '2', null
+            select tree.position, r.ev_type = '3', r.ev_type = '2', null, false
             from tree join pg_catalog.pg_rewrite r on r.ev_class = tree.id and r.ev_enabled in ('O', 'A') and not is_part
             """;
 
@@ -197,7 +197,7 @@ final class PostgresqlSystemCatalog implements Catalog {
     }
 
     private static void addTrigger(TableDescription table, ResultSet row) throws SQLException {
-        TriggerBody body = TriggerBody.of(row.getString(4));
+        TriggerBody body = row.getBoolean(5) ? TriggerBody.of(row.getString(4)) : TriggerBody.ofOther(row.getString(4));
         if (row.getBoolean(2)) {
             table.addTrigger(MutationType.INSERT, body);
         }

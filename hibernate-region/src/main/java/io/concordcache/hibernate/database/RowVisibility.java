@@ -6,6 +6,7 @@ import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.raft.log.Log;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -49,6 +51,13 @@ public final class RowVisibility {
             Map<String, Set<String>> duplicated,
             Map<Role, Boolean> roles,
             Map<String, Boolean> queries) {
+        /** Returns whether another search path or role than the pool's might see other rows of a table that counts as shared. */
+        boolean isInDoubt(String table) {
+            return !differing.contains(table)
+                    && (duplicated.containsKey(table)
+                            || schema.unreadableTables().contains(SqlNames.normalize(table)));
+        }
+
         boolean sharesAll() {
             return differing.isEmpty() && schema.unknownTables().isEmpty();
         }
@@ -63,6 +72,9 @@ public final class RowVisibility {
     private final CacheMapping mapping;
     private final Set<SearchPath> paths = ConcurrentHashMap.newKeySet();
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
+    private final Set<String> users = ConcurrentHashMap.newKeySet();
+    private final Set<String> restrictedForUsers = ConcurrentHashMap.newKeySet();
+    private boolean hasReportedDuplicates;
     private final AtomicLong samples = new AtomicLong();
     private volatile long nextSampleNanos = System.nanoTime();
     private volatile boolean isEnabled;
@@ -146,31 +158,53 @@ public final class RowVisibility {
                         mapping.tables().stream().map(table -> SqlNames.qualified(table.render()))),
                 schema);
         differing.addAll(schema.restricted());
+        differing.addAll(restrictedForUsers);
+        State before = state;
+        if (before != null && !before.schema.equals(schema)) {
+            users.clear(); // new tables may have policies for them
+        }
+        if (!duplicated.isEmpty() && !hasReportedDuplicates) {
+            hasReportedDuplicates = true;
+            LOG.warn(
+                    "The tables {} exist in several schemas. If sessions choose among them by search_path, they can get each other's rows until the cache notices. {}",
+                    new TreeSet<>(duplicated.keySet()),
+                    REMEDY);
+        }
         state = new State(schema, differing, duplicated, new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
     }
 
-    /** A table in several schemas may belong to other applications. It belongs to tenants if a session's search path finds another one than the pool's. */
+    /**
+     * A table in several schemas may belong to other applications. It belongs to tenants if a session's search path finds another one than the pool's.
+     * Likewise, policies that spare the pool's role may apply after {@code SET ROLE}.
+     */
     void beforeRead(Set<String> spaces, SharedSessionContractImplementor session) {
         State known = state;
         if (known == null
-                || known.duplicated.isEmpty()
-                || spaces.stream().map(SqlNames::qualified).noneMatch(known.duplicated::containsKey)
+                || (known.duplicated.isEmpty()
+                        && known.schema.unreadableTables().isEmpty())
+                || spaces.stream().map(SqlNames::qualified).noneMatch(known::isInDoubt)
                 || (samples.incrementAndGet() > FIRST_SAMPLES && System.nanoTime() - nextSampleNanos < 0)) {
             return;
         }
         nextSampleNanos = System.nanoTime() + SAMPLE_NANOS;
         try {
-            SearchPath path = SearchPath.of(ConnectionObserver.connectionOf(session));
+            Connection connection = ConnectionObserver.connectionOf(session);
+            SearchPath path = SearchPath.of(connection);
+            if (!path.user().equals(Objects.requireNonNull(poolPath).user()) && !users.contains(path.user())) {
+                restrictedForUsers.addAll(new PostgresqlSystemCatalog(connection, path).restricted());
+                refresh();
+                users.add(path.user());
+            }
             if (known.duplicated.values().stream().anyMatch(schemas -> leadsElsewhere(path, schemas))) {
-                addPath(path);
+                paths.add(path);
+                refresh();
             }
         } catch (SQLException | RuntimeException e) {
             LOG.debug("Cannot read the search path", e);
         }
     }
 
-    private synchronized void addPath(SearchPath path) {
-        paths.add(path);
+    private synchronized void refresh() {
         update(Objects.requireNonNull(state).schema);
     }
 
@@ -180,7 +214,9 @@ public final class RowVisibility {
     }
 
     private void reportRestricted(Stream<String> tables, DatabaseSchema schema) {
-        report(tables.filter(schema.restricted()::contains), "row-level security applies to them");
+        report(
+                tables.filter(table -> schema.restricted().contains(table) || restrictedForUsers.contains(table)),
+                "row-level security applies to them");
     }
 
     private void report(Stream<String> tables, String reason) {

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.mapping.SqlNames;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -22,6 +23,14 @@ record TriggerBody(Set<String> reachable, Set<String> assigned) {
     private static final Pattern RETURN_NEW = Pattern.compile("(?i)\\breturn\\s+new\\s*;");
     private static final Pattern WHOLE_ROW = Pattern.compile("(?i)\\b(?:new|return)\\b");
 
+    private static final Pattern INERT =
+            Pattern.compile("(?s)'[^'\\\\]*'|--[^\\n]*|/\\*.*?\\*/|\\binsert\\s+into\\s+[^\\s(]+");
+    private static final Pattern WRITE = Pattern.compile("\\b(?:update|merge|delete|truncate|execute|call)\\b|[\\\\$]");
+    private static final Pattern CALL = Pattern.compile(NAME + "\\s*\\(");
+    private static final Pattern HARMLESS_CALL = Pattern.compile(
+            "values|if|elsif|and|or|not|in|exists|row|cast|coalesce|nullif|now|clock_timestamp|nextval"
+                    + "|current_setting|txid_current|gen_random_uuid|to_jsonb?|row_to_json|jsonb?_build_object|hstore|pg_notify");
+
     /**
      * Examines a trigger that runs before a row is written, and so can change it only through {@code NEW} or its result.
      *
@@ -35,6 +44,21 @@ record TriggerBody(Set<String> reachable, Set<String> assigned) {
         return new TriggerBody(
                 WHOLE_ROW.matcher(rest).find() ? UNKNOWN.reachable : columns(FIELD, source),
                 columns(ASSIGNMENT, source));
+    }
+
+    /** Examines another trigger, which leaves the row alone if it only inserts rows, as an audit trail does. */
+    static TriggerBody ofOther(@Nullable String source) {
+        String code = source == null
+                ? null
+                : INERT.matcher(source.toLowerCase(Locale.ROOT)).replaceAll(" , ");
+        return code == null
+                        || WRITE.matcher(code).find()
+                        || !CALL.matcher(code)
+                                .results()
+                                .allMatch(call ->
+                                        HARMLESS_CALL.matcher(call.group(1)).matches())
+                ? UNKNOWN
+                : new TriggerBody(Set.of(), Set.of());
     }
 
     private static Set<String> columns(Pattern pattern, String source) {

@@ -309,4 +309,30 @@ class PostgresqlSchemaTest extends SchemaContract {
 
         checkSpellings(type, spelling, keepsOthers);
     }
+
+    @Test
+    void thePolicyAppliesAfterSetRole() {
+        admin(SECURED);
+        url = server.adminUrl(ownerUrl);
+        open(Note.class);
+
+        assertThat(with("role", "clerk", PostgresqlSchemaTest::countNotes)).containsOnly(0);
+        assertThat(factory.fromTransaction(PostgresqlSchemaTest::countNotes)).containsOnly(1);
+        assertThat(with("role", "clerk", PostgresqlSchemaTest::countNotes)).containsOnly(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"now(), true", "touch(), false"})
+    void anAuditTrailCostsNothingUnlessItCallsAFunction(String value, boolean isCached) {
+        admin(
+                NOTE,
+                "create table audit (event text, at timestamp)",
+                "create function touch() returns timestamp language sql as $$ update note set body = 'set' returning changed $$",
+                "create function f() returns trigger language plpgsql as $$ begin insert into audit (event, at) values ('update', "
+                        + value + "); return null; end $$",
+                "create trigger t after insert on note for each row execute function f()");
+        open(Note.class);
+
+        assertThat(insert()).isEqualTo(isCached);
+    }
 }
