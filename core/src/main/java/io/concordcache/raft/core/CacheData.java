@@ -483,7 +483,8 @@ final class CacheData {
                 || !before.value().equals(value)) {
             fill(key, value, stamp, changes);
         }
-        return new Outcome(Outcome.Status.HELD, 0, null, stamp);
+        Bytes replaced = load.isVersioned() && before != null && !before.value().equals(value) ? before.value() : null;
+        return new Outcome(Outcome.Status.HELD, 0, replaced, stamp);
     }
 
     Outcome invalidate(Bytes key, long stamp, List<Change> changes) {

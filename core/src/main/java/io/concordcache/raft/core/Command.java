@@ -690,7 +690,7 @@ public sealed interface Command {
      *
      * @param began one more than a timestamp that was applied before the transaction started reading
      * @param rowVersion the load fails if this is below the key's {@link VersionFloor}. It becomes the floor if the key has
-     *     one, or has a different value
+     *     one, or has a different value, which the outcome then carries as its {@code beforeValue}
      */
     record PutFromLoad(Slot slot, long began, Bytes value, long rowVersion) implements Command {
         /** The row version of a load that no floor refuses. */

@@ -427,7 +427,13 @@ final class ReferenceModel {
                 || !before.value().equals(put.value())) {
             fill(slot, put.value());
         }
-        return stamped(Outcome.Status.HELD);
+        boolean reportsValue =
+                put.isVersioned() && before != null && !before.value().equals(put.value());
+        return new Outcome(
+                Outcome.Status.HELD,
+                0,
+                reportsValue ? before.value() : null,
+                stamped(Outcome.Status.HELD).afterVersion());
     }
 
     private void fill(Slot slot, Bytes value) {

@@ -278,30 +278,22 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         if (mayCache) {
             onRead(session, (RegionKey) key, value);
         }
-        LoadWriter load = new LoadWriter(region, role, tag.get(), session, bytes(key));
-        // Hibernate 6.6 has no CacheMode.isRefreshEnabled.
-        if (session.getCacheMode().getJpaStoreMode() == CacheStoreMode.REFRESH) {
-            return load.replace(mayCache ? value : null, RowVersions.NONE);
-        }
         // Hibernate 6.6 does not pass the minimal-puts setting when it loads entities.
         boolean isMinimal = minimalPutOverride
                 || session.getFactory().getSessionFactoryOptions().isMinimalPutsEnabled();
-        long rowVersion = role.kind() == Role.Kind.ENTITY ? RowVersions.rank(version) : RowVersions.NONE;
-        int order = rowVersion == RowVersions.NONE ? 0 : compareWithCached(session, (RegionKey) key, rowVersion);
-        if (order > 0) {
-
-            StaleEntryEvictor.evictParts(
-                    session, Objects.requireNonNull(((RegionKey) key).entity()), ((RegionKey) key).id());
-            return load.replace(mayCache ? value : null, rowVersion);
+        LoadWriter load = new LoadWriter(region, role, tag.get(), session, bytes(key), isMinimal);
+        Object trusted = mayCache ? value : null;
+        // Hibernate 6.6 has no CacheMode.isRefreshEnabled.
+        if (session.getCacheMode().getJpaStoreMode() == CacheStoreMode.REFRESH) {
+            return load.replace(trusted, RowVersions.NONE);
         }
-        return mayCache
-                && order == 0
-                && (isMinimal ? load.putIfAbsent(value, rowVersion) : load.put(value, rowVersion));
+
+        return store(load, (RegionKey) key, trusted, version);
     }
 
-    /** Compares a loaded row's version with that of the entry. Returns 0 if this node has none, and the store then compares them. */
-    int compareWithCached(SharedSessionContractImplementor session, RegionKey key, long rowVersion) {
-        return 0;
+    /** @param value null if it is not trusted */
+    boolean store(LoadWriter load, RegionKey key, @Nullable Object value, @Nullable Object version) {
+        return value != null && load.put(value, RowVersions.NONE, replaced -> {});
     }
 
     /** Returns whether the value that the session has just loaded is known to equal that of the role's own loader. */

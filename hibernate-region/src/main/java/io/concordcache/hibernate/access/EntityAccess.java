@@ -79,7 +79,25 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
     }
 
     @Override
-    int compareWithCached(SharedSessionContractImplementor session, RegionKey key, long rowVersion) {
+    boolean store(LoadWriter load, RegionKey key, @Nullable Object value, @Nullable Object version) {
+        long rowVersion = RowVersions.rank(version);
+        int order = rowVersion == RowVersions.NONE ? 0 : compareWithCached(load.session(), key, rowVersion);
+        String tenant = load.session().getTenantIdentifier();
+        if (order > 0) {
+            StaleEntryEvictor.evictParts(persister(key), key.id(), tenant);
+            return load.replace(value, rowVersion);
+        }
+        return order == 0
+                && value != null
+                && load.put(value, rowVersion, replaced -> {
+                    if (compare(rowVersion, key, context().values().read(region().getName(), tag(), replaced)) > 0) {
+                        StaleEntryEvictor.evictParts(persister(key), key.id(), tenant);
+                    }
+                });
+    }
+
+    /** Compares a loaded row's version with that of the entry. Returns 0 if this node has none, and the store then compares them. */
+    private int compareWithCached(SharedSessionContractImplementor session, RegionKey key, long rowVersion) {
         Bytes bytes = key.bytes();
         if (compare(rowVersion, key, region().reader().peek(bytes, tag())) == 0
                 || TransactionSync.of(session).locks().isPending(handle(), bytes)) {

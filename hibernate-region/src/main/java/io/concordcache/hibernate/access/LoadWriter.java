@@ -3,16 +3,24 @@ package io.concordcache.hibernate.access;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
+import io.concordcache.hibernate.region.RegionWriter;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the state that a session has loaded for one key. Each method returns whether it was sent, or will be after the commit. */
-record LoadWriter(BaseRegion region, Role role, long tag, SharedSessionContractImplementor session, Bytes key) {
+record LoadWriter(
+        BaseRegion region,
+        Role role,
+        long tag,
+        SharedSessionContractImplementor session,
+        Bytes key,
+        boolean isMinimal) {
     /** Returns false if a load may show the transaction's own changes. The store rejects it if the key is locked later. */
     static boolean isUnchanged(SharedSessionContractImplementor session, RoleHandle role, Bytes key) {
         SessionLocks locks = TransactionSync.of(session).locks();
@@ -20,14 +28,12 @@ record LoadWriter(BaseRegion region, Role role, long tag, SharedSessionContractI
                 || (session.isTransactionInProgress() && !locks.isPending(role, key) && !locks.hasInserted(role));
     }
 
-    boolean put(Object value, long rowVersion) {
-        Bytes state = encode(value);
-        return state != null && offer(state, rowVersion);
-    }
-
-    boolean putIfAbsent(Object value, long rowVersion) {
-        Bytes state = region.reader().containsLocally(key, tag) ? null : encode(value);
-        return state != null && !region.writer().wasSent(key, state, transaction()) && offer(state, rowVersion);
+    /** See {@link RegionWriter#offerLoad}. */
+    boolean put(Object value, long rowVersion, Consumer<Bytes> onReplaced) {
+        Bytes state = isMinimal && region.reader().containsLocally(key, tag) ? null : encode(value);
+        return state != null
+                && !(isMinimal && region.writer().wasSent(key, state, transaction()))
+                && offer(state, rowVersion, onReplaced);
     }
 
     /** Replaces the entry, or evicts it if the loaded state is not trusted (null) or cannot be stored now. */
@@ -41,8 +47,8 @@ record LoadWriter(BaseRegion region, Role role, long tag, SharedSessionContractI
         return state != null && send(state, () -> region.writer().refresh(key, state, rowVersion, transaction()));
     }
 
-    private boolean offer(Bytes state, long rowVersion) {
-        return send(state, () -> region.writer().offerLoad(key, state, rowVersion, transaction()));
+    private boolean offer(Bytes state, long rowVersion, Consumer<Bytes> onReplaced) {
+        return send(state, () -> region.writer().offerLoad(key, state, rowVersion, transaction(), onReplaced));
     }
 
     private boolean send(Bytes state, BooleanSupplier sending) {

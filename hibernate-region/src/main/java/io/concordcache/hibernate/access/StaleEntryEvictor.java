@@ -79,7 +79,7 @@ public final class StaleEntryEvictor {
     }
 
     private void evict(EntityPersister entity, Object id) {
-        evictParts(session, entity, id);
+        evictParts(entity, id, session.getTenantIdentifier());
         EntityDataAccess access = entity.getCacheAccessStrategy();
         if (access != null
                 && access.getRegion() instanceof BaseRegion region
@@ -89,9 +89,10 @@ public final class StaleEntryEvictor {
         }
     }
 
-    /** Evicts the collections that a row's version covers, and the query results that hold copies of it. Does not wait. */
-    static void evictParts(SharedSessionContractImplementor session, EntityPersister entity, Object id) {
-        session.getFactory().getMappingMetamodel().forEachCollectionDescriptor(collection -> {
+    /** Evicts the collections that a row's version covers, and the query results that hold copies of it. Does not wait. Thread-safe. */
+    @SuppressWarnings("removal") // Hibernate 6.6 has no replacement for getCollectionType
+    static void evictParts(EntityPersister entity, Object id, @Nullable String tenant) {
+        entity.getFactory().getMappingMetamodel().forEachCollectionDescriptor(collection -> {
             CollectionDataAccess access = collection.getCacheAccessStrategy();
             if (access != null
                     && !collection.isInverse()
@@ -99,12 +100,11 @@ public final class StaleEntryEvictor {
                     && collection.getCollectionType().useLHSPrimaryKey()
                     && access.getRegion() instanceof BaseRegion region
                     && region.isUsable()
-                    && access.generateCacheKey(id, collection, session.getFactory(), session.getTenantIdentifier())
-                            instanceof RegionKey key) {
+                    && access.generateCacheKey(id, collection, entity.getFactory(), tenant) instanceof RegionKey key) {
                 region.offerEviction(key.bytes());
             }
         });
-        if (session.getFactory().getCache().getTimestampsCache().getRegion() instanceof TimestampsRegionImpl timestamps
+        if (entity.getFactory().getCache().getTimestampsCache().getRegion() instanceof TimestampsRegionImpl timestamps
                 && timestamps.isUsable()) {
             Arrays.stream(entity.getQuerySpaces()).map(KeyCodec::ofQuerySpace).forEach(timestamps::offerEviction);
         }

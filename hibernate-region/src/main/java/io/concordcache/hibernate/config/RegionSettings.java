@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param namespace separates application versions that run side by side: values from another namespace are misses, but
  *     its writes still invalidate. Empty by default
  * @param database names the database in place of the identity that it reports; values from another database are misses. Empty by default
- * @param visibility the handling of isolation levels, read replicas and row-level security
+ * @param visibility the handling of isolation levels, read replicas, triggers and row-level security
  * @param queryExcludedTables the normalized names of tables whose queries are never served from the cache, and whose changes therefore lock no query space
  * @param invalidateOnly true to invalidate on writes, but neither read nor store values. For the first phase of a
  *     rolling upgrade that enables caching for existing entities
@@ -120,6 +120,7 @@ public record RegionSettings(
     private static final String ISOLATION = "isolation";
     private static final String REPLICA_LAG = "replica-lag";
     private static final String ROW_LEVEL_SECURITY = "row-level-security";
+    private static final String HIDDEN_TRIGGERS = "hidden-triggers";
     private static final String QUERY_EXCLUDED_TABLES = "query-excluded-tables";
     private static final String INVALIDATE_ONLY = "invalidate-only";
     private static final String TRANSACTIONAL = "transactional";
@@ -143,6 +144,7 @@ public record RegionSettings(
             ISOLATION,
             REPLICA_LAG,
             ROW_LEVEL_SECURITY,
+            HIDDEN_TRIGGERS,
             QUERY_EXCLUDED_TABLES,
             INVALIDATE_ONLY,
             TRANSACTIONAL,
@@ -200,7 +202,8 @@ public record RegionSettings(
                                 Duration.ofMinutes(1),
                                 between(Duration.ZERO, Duration.ofDays(1)),
                                 "0s to 1d"),
-                        parseEnum(ours, ROW_LEVEL_SECURITY, DatabaseSettings.Handling.RESPECT)),
+                        parseEnum(ours, ROW_LEVEL_SECURITY, DatabaseSettings.Handling.RESPECT),
+                        parseEnum(ours, HIDDEN_TRIGGERS, DatabaseSettings.Handling.RESPECT)),
                 parse(
                         ours,
                         QUERY_EXCLUDED_TABLES,

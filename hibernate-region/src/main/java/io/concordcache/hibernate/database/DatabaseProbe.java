@@ -46,6 +46,7 @@ public final class DatabaseProbe {
     private final SessionFactoryImplementor factory;
     private final CacheMapping mapping;
     private final ReplicaDetector replicas;
+    private final DatabaseSettings.Handling hiddenTriggers;
     private final boolean isAmbiguous;
     private final RowVisibility visibility;
     /** The unknown tables that a statement has looked for. */
@@ -67,6 +68,7 @@ public final class DatabaseProbe {
             RegionSettings settings,
             ReplicaDetector replicas) {
         this.replicas = replicas;
+        hiddenTriggers = settings.visibility().hiddenTriggers();
         this.factory = factory;
         this.mapping = mapping;
         identity = settings.database().isEmpty() ? null : settings.database();
@@ -87,7 +89,7 @@ public final class DatabaseProbe {
             LOG.warn(
                     "The second-level cache serves no reads, because the data source routes to several databases and the cache cannot tell which one a session uses."
                             + " If they are a primary and its read replicas, set {} to any name: loads from a replica are then cached with regard to replica-lag."
-                            + " If their rows differ, use Hibernate's multi-tenancy. See docs/databases.md",
+                            + " If their rows differ, use Hibernate's multi-tenancy. See docs/replicas.md",
                     SETTING);
         }
         boolean mayConnect = Stream.of(
@@ -215,8 +217,9 @@ public final class DatabaseProbe {
         if (!roles.tablesWithHiddenTriggers().containsAll(traits.tablesWithHiddenTriggers())) {
             LOG.warn(
                     "Commits do not cache what they write to the tables {}, and the next reader loads it, because MySQL hides whether a trigger changes it."
-                            + " To save that select, grant the TRIGGER privilege on them",
-                    traits.tablesWithHiddenTriggers());
+                            + " To save that select, grant the TRIGGER privilege on them, or set {}hidden-triggers=ignore if none does",
+                    traits.tablesWithHiddenTriggers(),
+                    RegionSettings.PREFIX);
         }
         roles = traits;
         schema = found;
@@ -241,7 +244,7 @@ public final class DatabaseProbe {
                 return read(connection, empty, empty.unknownTables());
             }
             if (product.equals("MySQL") || product.equals("MariaDB")) {
-                catalogs = MysqlCatalog::new;
+                catalogs = each -> new MysqlCatalog(each, hiddenTriggers);
                 return read(connection, empty, empty.unknownTables());
             }
         } catch (SQLException e) {

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.mapping.SqlNames;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -14,6 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.hibernate.mapping.ForeignKey;
+import org.hibernate.tool.schema.Action;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +57,7 @@ final class MysqlCatalog implements Catalog {
             @Nullable String rules) {}
 
     private final Connection connection;
+    private final DatabaseSettings.Handling hiddenTriggers;
     private final int timeDigits;
     private final Map<TableName, List<String>> databasesOfTables = new HashMap<>();
     private final Map<String, Map<String, List<KeyPart>>> keysByDatabase = new HashMap<>();
@@ -61,7 +65,8 @@ final class MysqlCatalog implements Catalog {
     private boolean ignoresCase;
     private boolean isMariadb;
 
-    MysqlCatalog(Connection connection) throws SQLException {
+    MysqlCatalog(Connection connection, DatabaseSettings.Handling hiddenTriggers) throws SQLException {
+        this.hiddenTriggers = hiddenTriggers;
         this.connection = connection;
         DatabaseMetaData driver = connection.getMetaData();
         // MySQL's driver takes MariaDB 10 for MySQL 5.5.
@@ -118,8 +123,10 @@ final class MysqlCatalog implements Catalog {
         query(TABLES, database, tables, (table, row) -> {
             table.exists = true;
             boolean isView = row.getString(3).equals("VIEW");
-            table.hidesTriggers |=
-                    !isView && !isMariadb && !grants.showsTriggers(fold(row.getString(2)), fold(row.getString(1)));
+            table.hidesTriggers |= !isView
+                    && !isMariadb
+                    && hiddenTriggers == DatabaseSettings.Handling.RESPECT
+                    && !grants.showsTriggers(fold(row.getString(2)), fold(row.getString(1)));
             if (isView || table.hidesTriggers) {
                 table.addUnknownTriggers();
             }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,22 +54,27 @@ public final class RegionWriter {
         return offer(key, new Command.Invalidate(region.slot(key)));
     }
 
-    /** Like {@link #offer}, for state that a transaction has loaded, which is sent in a batch. */
-    public boolean offerLoad(Bytes key, Bytes value, long rowVersion, TransactionSync transaction) {
+    /** Like {@link #offer}, for state that a transaction has loaded, which is sent in a batch.
+     *
+     * @param onReplaced receives, in the background, another value that a versioned load has replaced
+     */
+    public boolean offerLoad(
+            Bytes key, Bytes value, long rowVersion, TransactionSync transaction, Consumer<Bytes> onReplaced) {
         if (!store.acceptsLoad(region)) {
             return false;
         }
         recordSent(key, value);
         Command.PutFromLoad load = load(key, value, rowVersion, transaction);
-        remember(
-                key,
-                new Pending(
-                        settle(
-                                key,
-                                store.loads()
-                                        .add(region, load, transaction.view().nextLoad(load.began())),
-                                () -> DONE),
-                        true));
+        CompletableFuture<List<Outcome>> queued = store.loads()
+                .add(region, load, transaction.view().nextLoad(load.began()))
+                .thenApply(outcomes -> {
+                    Bytes replaced = outcomes.get(0).beforeValue();
+                    if (replaced != null) {
+                        store.runLater(() -> onReplaced.accept(replaced));
+                    }
+                    return outcomes;
+                });
+        remember(key, new Pending(settle(key, queued, () -> DONE), true));
         transaction.reads().onLoadQueued();
         return true;
     }

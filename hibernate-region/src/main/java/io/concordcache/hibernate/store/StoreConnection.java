@@ -310,6 +310,11 @@ public final class StoreConnection implements AutoCloseable {
         return recentLoads;
     }
 
+    /** Runs a task that may block on the background thread, unless the connection is closed. */
+    public void runLater(Runnable task) {
+        var unused = timer.schedule(task, Duration.ZERO);
+    }
+
     public LoadQueue loads() {
         return loads;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.hibernate.database.SchemaEntities.Note;
 import io.concordcache.hibernate.stress.Database;
 import io.concordcache.raft.log.LogLines;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +41,9 @@ class MySqlSchemaTest extends MariaDbSchemaTest {
                     .filteredOn(line -> line.contains("TRIGGER privilege"))
                     .hasSize(1);
         }
+
+        open(Map.of("hibernate.cache.concord.hidden-triggers", "ignore"), Note.class);
+        assertThat(update("c")).isTrue();
 
         admin(
                 "create role viewer",

@@ -108,11 +108,16 @@ class HealingTest extends BankFixture {
     @Test
     void aQueryHealsOnANodeThatHasNeverReadTheEntry() {
         openWarm(Map.of());
+        await().pollDelay(Duration.ZERO)
+                .until(() -> selects(session ->
+                                assertThat(session.find(Note.class, 1L).tags).isEmpty())
+                        == 0);
         sql(OUTSIDE_CHANGE);
 
         other.inTransaction(HealingTest::cachedQuery);
 
         assertThat(List.of(text(other), text(node))).containsOnly("new");
+        await().until(() -> !node.getCache().containsCollection(Note.class.getName() + ".tags", 1L));
     }
 
     @Test
