@@ -37,7 +37,7 @@ final class Episode {
 
     private final List<Event> events = new ArrayList<>();
 
-    private Episode(InterleavedModel model, Random random) {
+    Episode(InterleavedModel model, Random random) {
         this.random = random;
         types = model.entities().stream().filter(Attributes::isWritable).toList();
         type = Step.pick(types, random);
@@ -156,7 +156,7 @@ final class Episode {
                 .toList();
     }
 
-    private Step write() {
+    Step write() {
         Class<?> written = chance(30) ? type : Step.pick(types, random);
         return step(operation(written), written, written == type && chance(80) ? id : random.nextInt(Step.IDS));
     }

@@ -26,6 +26,8 @@ sealed interface Event {
         /** Does not flush. Only an insert creates a missing row. */
         WRITE,
         FLUSH,
+        /** Flushes, forgets all entities, and applies a reading step. */
+        READ,
         /** Flushes, forgets all entities, and compares everything with what the transaction sees in the database. */
         READ_ALL,
         /** Begins the next transaction with the same entities. */
@@ -34,7 +36,7 @@ sealed interface Event {
         ROLLBACK
     }
 
-    /** @param step null unless the action loads or writes */
+    /** @param step null unless the action loads, reads or writes */
     record Call(int session, Action action, Step step) implements Event {
         Call(int session, Action action) {
             this(session, action, null);

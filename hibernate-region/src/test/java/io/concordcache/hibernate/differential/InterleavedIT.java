@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -24,8 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("system")
 @ExtendWith(QuietHibernate.class)
 class InterleavedIT {
-    private static final String MODELS = System.getProperty("interleaved.models", ".*");
-
     /**
      * An update by release 0.4.0 caches a row that another transaction has soft-deleted, and leaves a natural id cached
      * that it overwrites.
@@ -69,8 +66,7 @@ class InterleavedIT {
     private static void runEachMapping(Layout layout, Mode mode, int rounds, Supplier<String> databases)
             throws Exception {
         try (Deployment deployment = new Deployment(layout)) {
-            assertAll(Stream.of(InterleavedModel.values())
-                    .filter(model -> model.name().matches(MODELS))
+            assertAll(InterleavedModel.selected()
                     .filter(model -> !layout.isMixed() || !WRONG_IN_PREVIOUS_RELEASE.contains(model))
                     .<Executable>map(model ->
                             () -> Interleavings.assertNoDifference(deployment, databases.get(), model, mode, rounds)));

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.differential;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The mappings for interleaved transactions: some of their own, and each {@link Model} in which a row has dependents. */
 enum InterleavedModel {
@@ -51,6 +52,11 @@ enum InterleavedModel {
 
     InterleavedModel(Model model) {
         entities = model.entities();
+    }
+
+    static Stream<InterleavedModel> selected() {
+        return Stream.of(values())
+                .filter(model -> model.name().matches(System.getProperty("interleaved.models", ".*")));
     }
 
     List<Class<?>> entities() {

@@ -27,7 +27,10 @@ final class InterleavedNodes implements AutoCloseable {
         BATCHES(
                 Connection.TRANSACTION_READ_COMMITTED,
                 Map.of("hibernate.jdbc.batch_size", "10", "hibernate.order_updates", "true")),
-        REPEATABLE_READ(Connection.TRANSACTION_REPEATABLE_READ, Map.of());
+        READ_UNCOMMITTED(Connection.TRANSACTION_READ_UNCOMMITTED, Map.of()),
+        READ_COMMITTED(Connection.TRANSACTION_READ_COMMITTED, Map.of()),
+        REPEATABLE_READ(Connection.TRANSACTION_REPEATABLE_READ, Map.of()),
+        SERIALIZABLE(Connection.TRANSACTION_SERIALIZABLE, Map.of());
 
         private final int isolation;
         private final Map<String, String> settings;
@@ -39,6 +42,8 @@ final class InterleavedNodes implements AutoCloseable {
     }
 
     private final Mode mode;
+    private final Class<?>[] entities;
+    private final Map<String, Object> settings = new HashMap<>();
     private final PausingConnections connections;
     private final List<SessionFactory> nodes;
     private final SessionFactory reference;
@@ -47,16 +52,20 @@ final class InterleavedNodes implements AutoCloseable {
 
     /** @param url of an empty database */
     InterleavedNodes(Deployment deployment, String url, InterleavedModel model, Mode mode) {
+        this(deployment, url, model, mode, Map.of());
+    }
+
+    InterleavedNodes(Deployment deployment, String url, InterleavedModel model, Mode mode, Map<String, ?> more) {
         this.mode = mode;
         connections = new PausingConnections(url, mode.isolation);
-        Class<?>[] entities = model.entities().toArray(Class<?>[]::new);
-        Map<String, Object> settings = new HashMap<>(mode.settings);
+        entities = model.entities().toArray(Class<?>[]::new);
+        settings.putAll(mode.settings);
+        settings.putAll(more);
         settings.put("hibernate.connection.url", url);
         settings.put("hibernate.connection.provider_class", connections);
         nodes = deployment.open(settings, entities);
-        settings.putAll(Comparison.NO_CACHE);
         settings.put("hibernate.hbm2ddl.auto", "none");
-        reference = new Databases().open(settings, entities);
+        reference = openWith(Comparison.NO_CACHE);
         orphans = reference.fromSession(session -> session.doReturningWork(OrphanCheck::new));
         for (Class<?> type : entities) {
             IntStream.range(0, Step.IDS).forEach(id -> addRead(Operation.FIND, type, id, 0));
@@ -64,7 +73,7 @@ final class InterleavedNodes implements AutoCloseable {
                 IntStream.range(0, Step.VALUES).forEach(value -> addRead(Operation.FIND_BY_NATURAL_ID, type, 0, value));
             }
         }
-        if (mode == Mode.QUERY_CACHE) {
+        if (mode != Mode.PLAIN && mode != Mode.BATCHES) {
             model.entities().forEach(type -> addRead(Operation.QUERY_ENTITIES, type, 0, 1));
         }
     }
@@ -75,6 +84,21 @@ final class InterleavedNodes implements AutoCloseable {
 
     SessionFactory get(int node) {
         return nodes.get(node);
+    }
+
+    SessionFactory reference() {
+        return reference;
+    }
+
+    /** Opens a session factory with another cache on the same tables. */
+    SessionFactory openWith(Map<String, ?> cache) {
+        Map<String, Object> all = new HashMap<>(settings);
+        all.putAll(cache);
+        return new Databases().open(all, entities);
+    }
+
+    boolean hitsPrecedeSnapshot() {
+        return mode == Mode.REPEATABLE_READ && connections.isMysqlFamily();
     }
 
     PausingConnections connections() {

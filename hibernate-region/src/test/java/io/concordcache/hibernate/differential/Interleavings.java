@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.function.Function;
 
 /** Searches seeded schedules of interleaved transactions for a wrong answer. */
 final class Interleavings {
@@ -40,19 +41,35 @@ final class Interleavings {
     /** Runs one round for each seed, and describes the first difference by the fewest events that show it. */
     static Optional<String> findDifference(
             InterleavedNodes nodes, InterleavedModel model, long firstSeed, long rounds) {
+        return search(
+                model,
+                firstSeed,
+                rounds,
+                random -> Episode.round(model, random),
+                events -> ScheduleRunner.run(nodes, events));
+    }
+
+    private static Random random(InterleavedModel model, long seed) {
+        return new Random(new SplittableRandom(seed).nextLong() ^ model.name().hashCode());
+    }
+
+    static Optional<String> search(
+            InterleavedModel model,
+            long firstSeed,
+            long rounds,
+            Function<Random, List<Event>> generator,
+            Function<List<Event>, Optional<Finding>> check) {
         for (long seed = firstSeed; seed < firstSeed + rounds; seed++) {
-            Random random = new Random(
-                    new SplittableRandom(seed).nextLong() ^ model.name().hashCode());
-            Optional<Finding> found = ScheduleRunner.run(nodes, Episode.round(model, random));
+            Optional<Finding> found = check.apply(generator.apply(random(model, seed)));
             if (found.isPresent()) {
-                return Optional.of(model + ", seed " + seed + ":\n" + shrink(nodes, found.get()));
+                return Optional.of(model + ", seed " + seed + ":\n" + shrink(check, found.get()));
             }
         }
         return Optional.empty();
     }
 
     /** Removes ever shorter runs of events while a difference remains. */
-    private static Finding shrink(InterleavedNodes nodes, Finding found) {
+    private static Finding shrink(Function<List<Event>, Optional<Finding>> check, Finding found) {
         Finding least = found;
         for (int length = found.events().size() / 2; length > 0; length /= 2) {
             for (int end = least.events().size() - 1;
@@ -60,9 +77,9 @@ final class Interleavings {
                     end = Math.min(end - length, least.events().size())) {
                 List<Event> fewer = new ArrayList<>(least.events());
                 fewer.subList(end - length, end).clear();
-                least = ScheduleRunner.run(nodes, fewer).orElse(least);
+                least = check.apply(fewer).orElse(least);
             }
         }
-        return least.equals(found) ? least : shrink(nodes, least);
+        return least.equals(found) ? least : shrink(check, least);
     }
 }

@@ -11,8 +11,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.hibernate.SharedSessionContract;
 
-/** The calls whose SQL differs between H2 and PostgreSQL. Public because H2 calls {@link #runQuery}. */
+/** The calls whose SQL differs between databases. Public because H2 calls {@link #runQuery}. */
 public final class NativeCalls {
+    enum Syntax {
+        H2,
+        POSTGRESQL,
+        MYSQL;
+
+        static Syntax of(String url) {
+            return url.startsWith("jdbc:h2:") ? H2 : url.startsWith("jdbc:postgresql:") ? POSTGRESQL : MYSQL;
+        }
+    }
+
     private NativeCalls() {}
 
     /** Creates a stored procedure that returns the result of the query that it is given. */
@@ -20,10 +30,14 @@ public final class NativeCalls {
         try (Connection connection = DriverManager.getConnection(url);
                 Statement statement = connection.createStatement()) {
             statement.execute(
-                    url.startsWith("jdbc:h2:")
-                            ? "create alias run_query for '" + NativeCalls.class.getName() + ".runQuery'"
-                            : "create procedure run_query(q varchar, inout result refcursor) language plpgsql"
-                                    + " as 'begin open result for execute q; end'");
+                    switch (Syntax.of(url)) {
+                        case H2 -> "create alias run_query for '" + NativeCalls.class.getName() + ".runQuery'";
+                        case POSTGRESQL ->
+                            "create procedure run_query(q varchar, inout result refcursor) language plpgsql"
+                                    + " as 'begin open result for execute q; end'";
+                        case MYSQL ->
+                            "create procedure run_query(q text) begin set @q = q; prepare s from @q; execute s; end";
+                    });
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }
@@ -38,7 +52,7 @@ public final class NativeCalls {
     static int loadAltered(SharedSessionContract session, Class<?> type, String table) {
         StoredProcedureQuery call = session.createStoredProcedureQuery("run_query", type);
         call.registerStoredProcedureParameter(1, String.class, ParameterMode.IN);
-        if (!isH2(session)) {
+        if (syntax(session) == Syntax.POSTGRESQL) {
             call.registerStoredProcedureParameter(2, void.class, ParameterMode.REF_CURSOR);
         }
         call.setParameter(1, session.<String>doReturningWork(connection -> alteredRows(connection, table)));
@@ -59,14 +73,17 @@ public final class NativeCalls {
 
     /** Runs an update inside a native query, and returns the new amounts. */
     static List<?> selectFrom(SharedSessionContract session, String update) {
-        String sql = isH2(session)
+        if (syntax(session) == Syntax.MYSQL) { // which has no such query
+            return List.of(session.createNativeMutationQuery(update).executeUpdate());
+        }
+        String sql = syntax(session) == Syntax.H2
                 ? "select amount from final table (" + update + ")"
                 : "with changed as (" + update + " returning amount) select amount from changed";
         return session.createNativeQuery(sql + " order by 1", Object.class).list();
     }
 
-    private static boolean isH2(SharedSessionContract session) {
+    private static Syntax syntax(SharedSessionContract session) {
         return session.doReturningWork(
-                connection -> connection.getMetaData().getDatabaseProductName().equals("H2"));
+                connection -> Syntax.of(connection.getMetaData().getURL()));
     }
 }

@@ -39,6 +39,10 @@ final class PausingConnections implements ConnectionProvider, AutoCloseable {
         this.isolation = isolation;
     }
 
+    boolean isMysqlFamily() {
+        return NativeCalls.Syntax.of(url) == NativeCalls.Syntax.MYSQL;
+    }
+
     /** Reports the points that the work passes on this thread. */
     void observe(Consumer<Point> observer, Runnable work) {
         listener.set(observer);
@@ -57,7 +61,7 @@ final class PausingConnections implements ConnectionProvider, AutoCloseable {
         }
         Connection connection = DriverManager.getConnection(url);
         try (Statement statement = connection.createStatement()) {
-            statement.execute("set lock_timeout = 1");
+            statement.execute(isMysqlFamily() ? "set innodb_lock_wait_timeout = 0" : "set lock_timeout = 1");
         }
         connection.setTransactionIsolation(isolation);
         connection.setAutoCommit(false);

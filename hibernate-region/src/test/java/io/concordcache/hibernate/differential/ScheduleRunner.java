@@ -3,6 +3,7 @@ package io.concordcache.hibernate.differential;
 import io.concordcache.hibernate.differential.Event.Action;
 import io.concordcache.hibernate.differential.PausingConnections.Point;
 import io.concordcache.hibernate.differential.Step.Operation;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,18 +12,27 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.SharedSessionContract;
+import org.hibernate.resource.transaction.spi.TransactionStatus;
 
-/** Runs one schedule up to its first wrong answer. Only one thread runs at a time. */
+/** Runs one schedule up to its first wrong answer, or records all of its answers. Only one thread runs at a time. */
 final class ScheduleRunner {
     private static final Set<Operation> NEED_NO_ROW =
             Set.of(Operation.INSERT, Operation.BULK_UPDATE, Operation.BULK_DELETE);
 
     private final InterleavedNodes nodes;
+    private final IntFunction<SessionFactory> factories;
+    private final Consumer<SharedSessionContract> onBegin;
+
+    /** Null if answers are compared with the database at once. */
+    private final Transcript transcript;
+
     private final Map<Integer, OpenSession> sessions = new HashMap<>();
 
     /** What a reader must see; null after a commit. */
@@ -40,24 +50,48 @@ final class ScheduleRunner {
         }
     }
 
-    private ScheduleRunner(InterleavedNodes nodes) {
+    private ScheduleRunner(
+            InterleavedNodes nodes,
+            IntFunction<SessionFactory> factories,
+            Consumer<SharedSessionContract> onBegin,
+            Transcript transcript) {
         this.nodes = nodes;
+        this.factories = factories;
+        this.onBegin = onBegin;
+        this.transcript = transcript;
+    }
+
+    static Optional<Finding> run(InterleavedNodes nodes, List<Event> events) {
+        return new ScheduleRunner(nodes, nodes::get, session -> {}, null).run(events);
+    }
+
+    /** @param factories returns the session factory of a node */
+    static Transcript record(
+            InterleavedNodes nodes,
+            IntFunction<SessionFactory> factories,
+            Consumer<SharedSessionContract> onBegin,
+            List<Event> events) {
+        Transcript transcript = new Transcript();
+        factories.apply(0).getCache().evictAllRegions();
+        new ScheduleRunner(nodes, factories, onBegin, transcript).run(events).ifPresent(found -> {
+            throw new AssertionError(found);
+        });
+        return transcript;
     }
 
     /** Starts from empty tables. */
-    static Optional<Finding> run(InterleavedNodes nodes, List<Event> events) {
+    private Optional<Finding> run(List<Event> events) {
         nodes.truncate();
-        ScheduleRunner runner = new ScheduleRunner(nodes);
         int count = 0;
         try {
-            while (count < events.size() && !runner.hasEnded) {
-                runner.apply(events.get(count++));
+            while (count < events.size() && !hasEnded) {
+                apply(events.get(count++));
             }
         } finally {
-            List.copyOf(runner.sessions.keySet()).forEach(runner::close);
+            List.copyOf(sessions.keySet()).forEach(this::close);
         }
         List<Event> applied = events.subList(0, count);
-        return Optional.ofNullable(runner.difference).map(found -> new Finding(applied, found));
+        return Optional.ofNullable(difference).map(found -> new Finding(applied, found));
     }
 
     private void apply(Event event) {
@@ -69,9 +103,10 @@ final class ScheduleRunner {
 
     void open(Event.Open event) {
         close(event.session());
-        SessionFactory factory = nodes.get(event.node());
+        SessionFactory factory = factories.apply(event.node());
         SharedSessionContract session = event.isStateless() ? factory.openStatelessSession() : factory.openSession();
         session.beginTransaction();
+        onBegin.accept(session);
         sessions.put(event.session(), new OpenSession(session, new ScriptRunner(factory, session), new ArrayList<>()));
     }
 
@@ -100,18 +135,30 @@ final class ScheduleRunner {
         }
         try {
             nodes.connections().observe(point -> pause(open, point), () -> perform(open, call));
-            if (call.action() == Action.COMMIT || call.action() == Action.ROLLBACK) {
+            // Hibernate's find returns null after some failures.
+            boolean hasFailed = open.session.getTransaction().getStatus() == TransactionStatus.MARKED_ROLLBACK;
+            note(call, hasFailed ? ScriptRunner.FAILED + "marked for rollback" : "returns");
+            if (hasFailed || call.action() == Action.COMMIT || call.action() == Action.ROLLBACK) {
                 close(call.session());
             }
         } catch (RuntimeException | AssertionError e) {
             Throwable cause =
                     Stream.iterate(e, Objects::nonNull, Throwable::getCause).reduce(e, (outer, inner) -> inner);
+            note(call, ScriptRunner.FAILED + kind(cause));
             if (isThrownByConcord(cause)) {
                 report(call + " throws " + cause + " at "
                         + Stream.of(cause.getStackTrace()).limit(5).toList());
             }
             close(call.session());
         }
+    }
+
+    /** Hibernate rejects a reference to a deleted row itself if it has loaded the referrer, which a hit may leave as a proxy. */
+    private static String kind(Throwable cause) {
+        String kind = cause instanceof SQLException sql
+                ? "SQLSTATE " + sql.getSQLState()
+                : cause.getClass().getSimpleName();
+        return kind.startsWith("SQLSTATE 23") || kind.startsWith("Transient") ? "constraint" : kind;
     }
 
     private static boolean isThrownByConcord(Throwable cause) {
@@ -130,6 +177,7 @@ final class ScheduleRunner {
                 Attributes.print(open.steps.keep(call.step()), open.session instanceof Session ? 1 : 0);
             case WRITE -> write(open, call.step());
             case FLUSH -> flush(open);
+            case READ -> note(call, read(open, call.step()));
             case READ_ALL -> {
                 flush(open);
                 open.steps.clear();
@@ -138,9 +186,26 @@ final class ScheduleRunner {
             case COMMIT_AND_CONTINUE -> {
                 open.session.getTransaction().commit();
                 open.session.beginTransaction();
+                onBegin.accept(open.session);
             }
             case COMMIT -> open.session.getTransaction().commit();
             case ROLLBACK -> open.session.getTransaction().rollback();
+        }
+    }
+
+    private void note(Object call, String answer) {
+        if (transcript != null) {
+            transcript.add(call, answer);
+        }
+    }
+
+    private static String read(OpenSession open, Step step) {
+        flush(open);
+        open.steps.clear();
+        try {
+            return Attributes.print(open.steps.apply(step), open.session instanceof Session ? 1 : 0);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException(e);
         }
     }
 
@@ -183,26 +248,34 @@ final class ScheduleRunner {
         }
     }
 
-    /** With a snapshot, the cache may be newer than the database. A stateless session may have a batch that it has not sent. */
+    /** Snapshots need a transcript. A stateless session may have a batch that it has not sent. */
     private void readInTransaction(SharedSessionContract session, String reader) {
         Map<Step, String> actual = nodes.read(session);
-        if (nodes.isReadCommitted() && session instanceof Session && !session.doReturningWork(nodes::hasOrphans)) {
+        if (transcript != null) {
+            actual.forEach((step, answer) -> note(reader + ", " + step, answer));
+        } else if (nodes.isReadCommitted()
+                && session instanceof Session
+                && !session.doReturningWork(nodes::hasOrphans)) {
             compare(reader, session.doReturningWork(nodes::readUncached), actual);
         }
     }
 
     /** The second pass waits for the entries that the first has loaded, and checks them. */
     void readAll(int node) {
+        if (transcript != null) {
+            nodes.read(factories.apply(node)).forEach((step, answer) -> note("node " + node + ", " + step, answer));
+            return;
+        }
         if (committed == null) {
             committed = nodes.readUncached();
         }
         for (int pass = 1; pass <= 2; pass++) {
-            compare("pass " + pass + " of node " + node, committed, nodes.read(nodes.get(node)));
+            compare("pass " + pass + " of node " + node, committed, nodes.read(factories.apply(node)));
         }
     }
 
     void evictAll(int node) {
-        nodes.get(node).getCache().evictAllRegions();
+        factories.apply(node).getCache().evictAllRegions();
     }
 
     private void compare(String reader, Map<Step, String> expected, Map<Step, String> actual) {

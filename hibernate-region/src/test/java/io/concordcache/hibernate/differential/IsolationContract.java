@@ -1,0 +1,136 @@
+package io.concordcache.hibernate.differential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.Deployment.Layout;
+import io.concordcache.hibernate.QuietHibernate;
+import io.concordcache.hibernate.differential.InterleavedNodes.Mode;
+import io.concordcache.hibernate.differential.ScheduleRunner.Finding;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.hibernate.SessionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** At each isolation level, overlapping transactions read, fail and commit as they do without a cache. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(QuietHibernate.class)
+abstract class IsolationContract {
+    private static final long FIRST_SEED = Long.getLong("interleaved.first", 0);
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private DatabaseServer server;
+
+    abstract DatabaseServer startServer(Path directory) throws Exception;
+
+    String createDatabase(Mode level) {
+        return server.createDatabase();
+    }
+
+    final <T extends AutoCloseable> T closeLater(T resource) {
+        opened.push(resource);
+        return resource;
+    }
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        server = startServer(directory);
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        while (!opened.isEmpty()) {
+            opened.pop().close();
+        }
+    }
+
+    static List<Mode> levels() {
+        return List.of(Mode.READ_UNCOMMITTED, Mode.READ_COMMITTED, Mode.REPEATABLE_READ, Mode.SERIALIZABLE);
+    }
+
+    @ParameterizedTest
+    @MethodSource("levels")
+    void oneMapping(Mode level) throws Exception {
+        compare(Layout.SINGLE_NODE, level, Anomaly.MODEL, 2);
+    }
+
+    static Stream<Arguments> levelsAndMappings() {
+        return levels().stream().flatMap(level -> InterleavedModel.selected().map(model -> Arguments.of(level, model)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("levelsAndMappings")
+    @Tag("long")
+    void eachMapping(Mode level, InterleavedModel model) throws Exception {
+        compare(Layout.SINGLE_NODE, level, model, 10);
+    }
+
+    @ParameterizedTest
+    @MethodSource("levels")
+    @Tag("long")
+    void onClients(Mode level) throws Exception {
+        compare(Layout.CLIENTS, level, Anomaly.MODEL, 30);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REPEATABLE_READ", "SERIALIZABLE"})
+    void anIgnoredLevelIsDetected(Mode level) throws Exception {
+        InterleavedModel model = Anomaly.MODEL;
+        Map<String, String> canary = Map.of("hibernate.cache.concord.isolation", "ignore");
+        try (Deployment deployment = new Deployment(Layout.SINGLE_NODE);
+                InterleavedNodes nodes =
+                        new InterleavedNodes(deployment, createDatabase(level), model, level, canary)) {
+            Anomaly anomaly = level == Mode.SERIALIZABLE ? Anomaly.WRITE_SKEW : Anomaly.READ_SKEW;
+            assertThat(new IsolationComparison(nodes, model).findDifference(anomaly.schedule()))
+                    .isPresent();
+        }
+    }
+
+    private void compare(Layout layout, Mode level, InterleavedModel model, int defaultRounds) throws Exception {
+        int rounds = Integer.getInteger("interleaved.rounds", defaultRounds);
+        try (Deployment deployment = new Deployment(layout);
+                InterleavedNodes nodes = new InterleavedNodes(deployment, createDatabase(level), model, level)) {
+            IsolationComparison comparison = new IsolationComparison(nodes, model);
+            assertNoFinding(model, rounds, comparison::findDifference);
+            if (level == Mode.READ_COMMITTED || level == Mode.REPEATABLE_READ) {
+                assertThat(nodes.get(0).getStatistics().getSecondLevelCacheHitCount())
+                        .as("hits of %s", model)
+                        .isPositive();
+            }
+            if (nodes.hitsPrecedeSnapshot()) {
+                try (EhcacheLoader loader = new EhcacheLoader();
+                        SessionFactory ehcache = nodes.openWith(loader.settings())) {
+                    assertNoFinding(model, rounds, events -> comparison.findDisadvantage(ehcache, events));
+                }
+            }
+        }
+    }
+
+    private static void assertNoFinding(
+            InterleavedModel model, int rounds, Function<List<Event>, Optional<Finding>> check) {
+        if (model == Anomaly.MODEL) {
+            assertThat(Anomaly.values())
+                    .allSatisfy(anomaly ->
+                            assertThat(check.apply(anomaly.schedule())).isEmpty());
+        }
+        assertThat(Interleavings.search(
+                        model, FIRST_SEED, rounds, random -> TransactionPair.round(model, random), check))
+                .isEmpty();
+    }
+}

@@ -1,0 +1,17 @@
+package io.concordcache.hibernate.differential;
+
+import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.hibernate.stress.Database;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+
+@Tag("system")
+@Tag("long")
+class MysqlIsolationIT extends IsolationContract {
+    @Override
+    DatabaseServer startServer(Path directory) throws Exception {
+        DatabaseServer server = closeLater(DatabaseServer.start(Database.MYSQL, directory));
+        closeLater(new LockWaitCanceller(server.adminUrl(server.createDatabase())));
+        return server;
+    }
+}
