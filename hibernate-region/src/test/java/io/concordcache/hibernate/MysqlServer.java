@@ -20,8 +20,7 @@ final class MysqlServer implements DatabaseServer {
     @Override
     public String createDatabase() {
         String name = "db" + databases++;
-        DatabaseServer.execute(
-                database.url(address), "create database " + name, "grant all on " + name + ".* to " + USER);
+        DatabaseServer.execute(database.url(address), database.createDatabase(name));
         return database.url(address, name, USER);
     }
 

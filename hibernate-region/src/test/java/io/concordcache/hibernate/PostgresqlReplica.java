@@ -11,19 +11,18 @@ import java.time.Duration;
 
 /** An asynchronous streaming replica of all databases of a {@link PostgresqlServer}. */
 public final class PostgresqlReplica implements AutoCloseable {
-    private final String address;
     private final String primary;
     private final ServerProcess process;
 
     PostgresqlReplica(Database database, String address, Path directory) throws IOException {
-        this.address = address;
         primary = database.url(address);
-        process = new ServerProcess(database.replicaCommand(address, directory), directory, url(primary));
+        process =
+                new ServerProcess(database.replicaCommand(address, directory, Duration.ZERO), directory, url(primary));
     }
 
     /** Returns the URL of the same database and user on this replica. A new database exists after {@link #awaitReplay}. */
     public String url(String primaryUrl) {
-        return primaryUrl.replace(address, address + ":" + Database.REPLICA_PORT);
+        return Database.replicaUrl(primaryUrl);
     }
 
     /** Replays all commits so far, and no later ones until {@link #resume}. */

@@ -36,7 +36,7 @@ public final class PostgresqlServer implements DatabaseServer {
     @Override
     public String createDatabase() {
         String name = "db" + databases++;
-        execute(database.url(address), "create database " + name + " owner " + USER);
+        DatabaseServer.execute(database.url(address), database.createDatabase(name));
         return database.url(address, name, USER);
     }
 

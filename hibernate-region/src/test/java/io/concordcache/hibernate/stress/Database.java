@@ -1,10 +1,12 @@
 package io.concordcache.hibernate.stress;
 
+import io.concordcache.hibernate.DatabaseServer;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,7 +22,7 @@ public enum Database {
     /** The superuser. */
     public static final String ADMIN = "stress";
 
-    public static final int REPLICA_PORT = 5433;
+    private static final int REPLICA_PORT = 5433;
 
     /** Filled by {@code tests/install-databases}. */
     private static final Path INSTALLED =
@@ -118,8 +120,9 @@ public enum Database {
     }
 
     /** Returns the command for a streaming replica of the PostgreSQL server that runs at the address. */
-    public List<String> replicaCommand(String address, Path directory) {
-        return script(COPY_POSTGRESQL + RUN_POSTGRESQL, address, REPLICA_PORT, directory);
+    public List<String> replicaCommand(String address, Path directory, Duration lag) {
+        String delay = "echo recovery_min_apply_delay=" + lag.toMillis() + " >>data/postgresql.auto.conf\n";
+        return script(COPY_POSTGRESQL + delay + RUN_POSTGRESQL, address, REPLICA_PORT, directory);
     }
 
     /**
@@ -140,6 +143,17 @@ public enum Database {
         List<String> command = new ArrayList<>(List.of("runuser", "-u", "nobody", "--", "env", "--chdir=" + directory));
         command.addAll(List.of("programs=" + programs(), "address=" + address, "port=" + port, "sh", "-ec", script));
         return command;
+    }
+
+    public static String replicaUrl(String primaryUrl) {
+        return primaryUrl.replaceFirst("//[^/]+", "$0:" + REPLICA_PORT);
+    }
+
+    /** Returns the statements that create a database for {@link DatabaseServer#USER}. */
+    public String[] createDatabase(String name) {
+        return isMysqlFamily()
+                ? new String[] {"create database " + name, "grant all on " + name + ".* to " + DatabaseServer.USER}
+                : new String[] {"create database " + name + " owner " + DatabaseServer.USER};
     }
 
     /** Returns the superuser's URL of a database that exists from the start. */

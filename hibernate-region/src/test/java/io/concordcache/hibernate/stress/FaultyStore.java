@@ -33,7 +33,9 @@ final class FaultyStore implements InvocationHandler {
         /** A load is accepted however old it is, unless the key is locked. */
         ANY_LOAD,
         /** A node uses the cache however long ago it last polled for SQL changes. */
-        NO_LAG_CHECK
+        NO_LAG_CHECK,
+        /** What a replica returns is cached as if it were current. */
+        NO_REPLICA_LAG
     }
 
     private final Object target;

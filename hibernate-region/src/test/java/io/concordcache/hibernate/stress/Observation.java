@@ -32,7 +32,7 @@ record Observation(Kind what, long row, long from, long to, List<String> words) 
         NAMED,
         /** The content of all rows, at one moment. */
         ALL,
-        /** A process's second-level cache hits and misses, and its query cache hits. */
+        /** A process's second-level cache hits and misses, its query cache hits, and its transactions on the replica. */
         STATISTICS
     }
 

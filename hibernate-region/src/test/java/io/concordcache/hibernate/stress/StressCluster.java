@@ -2,6 +2,7 @@ package io.concordcache.hibernate.stress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.stress.FaultyStore.Canary;
 import io.concordcache.hibernate.stress.Observation.Kind;
 import io.concordcache.raft.cluster.Jvm;
@@ -42,6 +43,8 @@ final class StressCluster implements AutoCloseable {
     private static final int THREADS = 3;
     private static final long PAUSE_NANOS = 200_000;
     private static final int DATABASE_HOST = COUNT + 1;
+    /** A process on the database's host. */
+    private static final int REPLICA = DATABASE_HOST + 1;
     /** The process that runs beside the database: first the schema setup, then the outside writer. */
     private static final int OUTSIDE = 0;
 
@@ -123,9 +126,17 @@ final class StressCluster implements AutoCloseable {
         try {
             start(DATABASE_HOST, database.command(host(DATABASE_HOST), databaseDirectory));
             assertThat(awaitUp(DATABASE_HOST)).isEqualTo("up");
-            start(OUTSIDE, java(List.of(workload.option()), "tables", url(), String.valueOf(ROWS)));
-            assertThat(awaitUp(OUTSIDE)).isEqualTo("up");
-            running.remove(OUTSIDE).end();
+            if (isUnprivileged()) {
+                prepare("owner", database.name(), host(DATABASE_HOST));
+            }
+            prepare("tables", url(), String.valueOf(ROWS));
+            if (workload == Workload.WITH_REPLICA) {
+                start(
+                        REPLICA,
+                        database.replicaCommand(
+                                host(DATABASE_HOST), databaseDirectory.resolve("replica"), Workload.REPLICA_LAG));
+                assertThat(awaitUp(REPLICA)).isEqualTo("up");
+            }
             if (workload == Workload.WITH_SQL) {
                 start(
                         OUTSIDE,
@@ -147,6 +158,12 @@ final class StressCluster implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    private void prepare(String... arguments) throws IOException, InterruptedException {
+        start(OUTSIDE, java(List.of(workload.option()), arguments));
+        assertThat(awaitUp(OUTSIDE)).as("see %s", errors(OUTSIDE)).isEqualTo("up");
+        running.remove(OUTSIDE).end();
     }
 
     private static Path emptyLogDirectory(String name) throws IOException {
@@ -171,12 +188,18 @@ final class StressCluster implements AutoCloseable {
         return network.member(number).host();
     }
 
+    private boolean isUnprivileged() {
+        return database != Database.H2 && workload != Workload.WITH_SQL;
+    }
+
     private String url() {
-        return database.url(host(DATABASE_HOST));
+        String host = host(DATABASE_HOST);
+        return isUnprivileged() ? database.url(host, DatabaseServer.USER, DatabaseServer.USER) : database.url(host);
     }
 
     private void start(int number, List<String> command) throws IOException {
-        List<String> there = new ArrayList<>(network.in(number == OUTSIDE ? DATABASE_HOST : number));
+        List<String> there =
+                new ArrayList<>(network.in(number == OUTSIDE || number == REPLICA ? DATABASE_HOST : number));
         there.addAll(command);
         Process process = new ProcessBuilder(there)
                 .redirectError(ProcessBuilder.Redirect.appendTo(errors(number).toFile()))

@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,17 +44,27 @@ class StressIT {
     static List<Database> databases() {
         String which = System.getProperty("stress.database", "h2");
         return which.equals("both")
-                ? List.of(Database.values())
+                ? List.of(Database.H2, Database.POSTGRESQL)
                 : List.of(Database.valueOf(which.toUpperCase(Locale.ROOT)));
     }
 
     @ParameterizedTest
     @MethodSource("databases")
     void noReadIsStale(Database database) throws Exception {
-        assertThat(database.isInstalled())
-                .as(database + ", requested by -Dstress.database, is installed (package postgresql)")
-                .isTrue();
-        StressCluster applications = open(database, Canary.NONE);
+        assertNoStaleRead(database, Workload.HIBERNATE);
+    }
+
+    @Test
+    @Tag("long")
+    void noReadIsStaleBesideALaggingReplica() throws Exception {
+        StressCluster applications = assertNoStaleRead(Database.POSTGRESQL, Workload.WITH_REPLICA);
+        assertThat(statistics(applications).get(3))
+                .as("transactions on the replica")
+                .isGreaterThan(SECONDS);
+    }
+
+    private StressCluster assertNoStaleRead(Database database, Workload workload) throws Exception {
+        StressCluster applications = open(database, workload, Canary.NONE);
         try (applications) {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
             while (System.nanoTime() - end < 0) {
@@ -63,13 +74,16 @@ class StressIT {
         }
         Map<Kind, Long> counts = applications.counts();
         String said = database + ", seed " + seed + ", faults " + applications.faults() + ", " + counts
-                + ", hits, misses and query hits of the surviving processes " + statistics(applications);
+                + ", hits, misses, query hits and replica transactions of the surviving processes "
+                + statistics(applications);
         System.out.println(said);
         assertThat(HistoryChecker.findViolations(applications::notes, StressCluster.ROWS, Duration.ZERO))
                 .as(said + "; reproduce with -Dstress.seed=" + seed)
                 .isEmpty();
         assertThat(counts.get(Kind.COMMITTED)).as("commits").isGreaterThan(SECONDS / 2);
         assertThat(counts.get(Kind.ROW)).as("reads").isGreaterThan(10 * SECONDS);
+        assertThat(statistics(applications).get(0)).as("hits").isPositive();
+        return applications;
     }
 
     @ParameterizedTest
@@ -78,7 +92,9 @@ class StressIT {
             names = {"NONE", "NO_LAG_CHECK"})
     @Tag("long")
     void aDisabledSafeguardIsDetected(Canary canary) throws Exception {
-        StressCluster applications = open(Database.H2, canary);
+        StressCluster applications = canary == Canary.NO_REPLICA_LAG
+                ? open(Database.POSTGRESQL, Workload.WITH_REPLICA, canary)
+                : open(Database.H2, Workload.HIBERNATE, canary);
         List<String> wrong = List.of();
         try (applications) {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(CANARY_SECONDS);
@@ -91,13 +107,13 @@ class StressIT {
         assertThat(wrong).isNotEmpty();
     }
 
-    private StressCluster open(Database database, Canary canary) throws Exception {
+    private StressCluster open(Database database, Workload workload, Canary canary) throws Exception {
         return new StressCluster(
-                new StressCluster.Setup(database, Workload.HIBERNATE, canary), directory, databaseDirectory, random);
+                new StressCluster.Setup(database, workload, canary), directory, databaseDirectory, random);
     }
 
     private static List<Long> statistics(StressCluster applications) throws IOException {
-        long[] sums = new long[3];
+        long[] sums = new long[4];
         try (Stream<Observation> all = applications.notes()) {
             all.filter(each -> each.what() == Kind.STATISTICS).forEach(each -> {
                 for (int i = 0; i < sums.length; i++) {
@@ -105,6 +121,6 @@ class StressIT {
                 }
             });
         }
-        return List.of(sums[0], sums[1], sums[2]);
+        return List.of(sums[0], sums[1], sums[2], sums[3]);
     }
 }

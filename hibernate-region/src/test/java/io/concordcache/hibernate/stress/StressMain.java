@@ -2,6 +2,7 @@ package io.concordcache.hibernate.stress;
 
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.hibernate.stress.Observation.Kind;
@@ -52,6 +53,7 @@ final class StressMain {
                 System.out.println("up");
                 readCommands(Map.of());
             }
+            case "owner" -> createOwner(Database.valueOf(args[1]), args[2]);
             case "tables" -> tables(args[1], Integer.parseInt(args[2]));
             case "outside" ->
                 outsideWriter(new OutsideWriter(
@@ -96,6 +98,17 @@ final class StressMain {
                 .applySettings(Workload.ofThisProcess().settings());
     }
 
+    /** Waits for the server, and creates the applications' role and a database of the same name. */
+    private static void createOwner(Database database, String address) {
+        String url = database.url(address);
+        await().atMost(RECOVERY_TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> DatabaseServer.execute(url, "select 1"));
+        DatabaseServer.execute(url, "create user " + DatabaseServer.USER);
+        DatabaseServer.execute(url, database.createDatabase(DatabaseServer.USER));
+        System.out.println("up");
+    }
+
     private static void tables(String url, int rows) throws SQLException {
         boolean hasTriggers = Workload.ofThisProcess() == Workload.WITH_SQL;
         // Only a session factory with the cache installs triggers.
@@ -133,7 +146,14 @@ final class StressMain {
             int threads,
             long pauseNanos)
             throws IOException, ReflectiveOperationException {
-        SessionFactory factory = open(cachedDatabase(database, FaultyStore.on(open(store), canary)));
+        StandardServiceRegistryBuilder registry = cachedDatabase(database, FaultyStore.on(open(store), canary));
+        if (Workload.ofThisProcess() == Workload.WITH_REPLICA) {
+            registry.applySetting("hibernate.connection.provider_class", new RoutingConnections(database));
+        }
+        if (canary == FaultyStore.Canary.NO_REPLICA_LAG) {
+            registry.applySetting("hibernate.cache.concord.replica-lag", "0s");
+        }
+        SessionFactory factory = open(registry);
         if (canary == FaultyStore.Canary.NO_LAG_CHECK) {
             disableLagCheck(factory);
         }
@@ -149,7 +169,8 @@ final class StressMain {
                 0,
                 String.valueOf(seen.getSecondLevelCacheHitCount()),
                 String.valueOf(seen.getSecondLevelCacheMissCount()),
-                String.valueOf(seen.getQueryCacheHitCount()));
+                String.valueOf(seen.getQueryCacheHitCount()),
+                String.valueOf(RoutingConnections.replicaTransactions()));
     }
 
     private static void disableLagCheck(SessionFactory factory) throws ReflectiveOperationException {

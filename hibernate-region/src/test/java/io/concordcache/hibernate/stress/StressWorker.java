@@ -3,6 +3,7 @@ package io.concordcache.hibernate.stress;
 import io.concordcache.hibernate.Stateless;
 import io.concordcache.hibernate.stress.Observation.Kind;
 import jakarta.persistence.PersistenceException;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.Statement;
@@ -36,6 +37,8 @@ final class StressWorker implements Runnable {
     private final Random random;
     private final long pauseNanos;
     private final Workload workload = Workload.ofThisProcess();
+    private final boolean hasSnapshots;
+    private long stepBeganNanos;
 
     /** Creates a worker that pauses for at most {@code pauseNanos} between steps. */
     StressWorker(SessionFactory factory, ObservationLog notes, int rows, Random random, long pauseNanos) {
@@ -44,6 +47,8 @@ final class StressWorker implements Runnable {
         this.rows = rows;
         this.random = random;
         this.pauseNanos = pauseNanos;
+        hasSnapshots = factory.fromSession(session -> session.doReturningWork(Connection::getTransactionIsolation))
+                == Connection.TRANSACTION_REPEATABLE_READ;
     }
 
     @Override
@@ -59,6 +64,7 @@ final class StressWorker implements Runnable {
     }
 
     private void step(long row) {
+        stepBeganNanos = System.nanoTime();
         boolean isBurst = Workload.isBurst();
         // A write would remove an entry that plain SQL left stale before that entry exceeds the bound.
         boolean onlyReads = workload == Workload.WITH_SQL && !isBurst;
@@ -91,7 +97,9 @@ final class StressWorker implements Runnable {
     // Reads
 
     private void inSession(Consumer<Session> read) {
-        if (random.nextBoolean()) {
+        if (workload == Workload.WITH_REPLICA && random.nextBoolean()) {
+            RoutingConnections.inReadOnlyTransaction(factory, read);
+        } else if (random.nextBoolean()) {
             factory.inSession(read::accept);
         } else {
             factory.inTransaction(read::accept);
@@ -130,11 +138,21 @@ final class StressWorker implements Runnable {
         }
     }
 
+    /**
+     * A snapshot can be as old as its session. A replica's answers are old without a cache too; if one is cached, the
+     * readers on the primary record it.
+     */
+    private void note(Kind kind, long row, long from, String... words) {
+        if (!RoutingConnections.isReadOnly()) {
+            notes.read(kind, row, hasSnapshots ? stepBeganNanos : from, words);
+        }
+    }
+
     private void recordRead(long row, Row found, long from) {
         if (found == null) {
-            notes.read(Kind.ROW, row, from, Observation.NONE, Observation.NONE);
+            note(Kind.ROW, row, from, Observation.NONE, Observation.NONE);
         } else {
-            notes.read(Kind.ROW, row, from, found.content, found.name);
+            note(Kind.ROW, row, from, found.content, found.name);
         }
     }
 
@@ -162,7 +180,7 @@ final class StressWorker implements Runnable {
 
     private void marks(Row found, long from) {
         String marks = Observation.text(found.marks);
-        notes.read(Kind.MARKS, found.id, from, marks);
+        note(Kind.MARKS, found.id, from, marks);
     }
 
     private void refresh(Session session, long row) {
@@ -197,7 +215,7 @@ final class StressWorker implements Runnable {
         String name = name(row);
         long from = System.nanoTime();
         Row found = session.bySimpleNaturalId(Row.class).load(name);
-        notes.read(Kind.NAMED, row, from, name, String.valueOf(found != null));
+        note(Kind.NAMED, row, from, name, String.valueOf(found != null));
         if (found != null) {
             recordRead(row, found, from);
         }
@@ -210,7 +228,7 @@ final class StressWorker implements Runnable {
                 .setParameter("name", name)
                 .setCacheable(true)
                 .list();
-        notes.read(Kind.NAMED, row, from, name, String.valueOf(found.contains(row)));
+        note(Kind.NAMED, row, from, name, String.valueOf(found.contains(row)));
     }
 
     private void readAll(SharedSessionContract session) {
@@ -220,7 +238,7 @@ final class StressWorker implements Runnable {
         for (Object[] each : all(session).list()) {
             contents[((Long) each[0]).intValue()] = (String) each[1];
         }
-        notes.read(Kind.ALL, 0, from, contents);
+        note(Kind.ALL, 0, from, contents);
     }
 
     private static SelectionQuery<Object[]> all(SharedSessionContract session) {

@@ -3,11 +3,15 @@ package io.concordcache.hibernate.stress;
 import java.time.Duration;
 import java.util.Map;
 
-/** Who writes to the database, and when. */
+/** Who writes to the database, when, and where readers go. */
 enum Workload {
     HIBERNATE,
     /** An {@link OutsideWriter} changes the same rows as the applications. Needs PostgreSQL. */
-    WITH_SQL;
+    WITH_SQL,
+    /** Read-only transactions load from a replica that lags by {@link #REPLICA_LAG}. Needs PostgreSQL. */
+    WITH_REPLICA;
+
+    static final Duration REPLICA_LAG = Duration.ofMillis(500);
 
     private static final String PROPERTY = "stress.workload";
     /** Divides the nanosecond clock into periods of about a second; every third period is a write burst. */
