@@ -35,38 +35,50 @@ enum CacheSetup {
     }
 
     /** Returns a run for each of {@link #WRITE_PERCENTS}. The check of one run warms the cache for the next. */
-    Map<Integer, Run> measure() throws IOException {
+    Map<Integer, Run> measure(ShopDatabase database) throws IOException {
         return switch (this) {
             case NONE ->
-                run(Map.of(
-                        "hibernate.cache.use_second_level_cache", "false", "hibernate.cache.use_query_cache", "false"));
-            case SINGLE_NODE -> run(Map.of(FACTORY, "concord"));
-            case CLIENT -> runClient();
+                run(
+                        database,
+                        Map.of(
+                                "hibernate.cache.use_second_level_cache",
+                                "false",
+                                "hibernate.cache.use_query_cache",
+                                "false"));
+            case SINGLE_NODE -> run(database, Map.of(FACTORY, "concord"));
+            case CLIENT -> runClient(database);
             case EHCACHE, EHCACHE_AUTO_EVICT, EHCACHE_MANUAL ->
-                run(Map.of(
-                        FACTORY,
-                        "jcache",
-                        "hibernate.javax.cache.cache_manager",
-                        ehcache(),
-                        "hibernate.javax.cache.missing_cache_strategy",
-                        "fail",
-                        "hibernate.cache.auto_evict_collection_cache",
-                        this == EHCACHE_AUTO_EVICT));
+                run(
+                        database,
+                        Map.of(
+                                FACTORY,
+                                "jcache",
+                                "hibernate.javax.cache.cache_manager",
+                                ehcache(),
+                                "hibernate.javax.cache.missing_cache_strategy",
+                                "fail",
+                                "hibernate.cache.auto_evict_collection_cache",
+                                this == EHCACHE_AUTO_EVICT));
         };
     }
 
-    private Map<Integer, Run> run(Map<String, ?> settings) {
-        try (Instance instance = new Instance(settings, this::afterCommit)) {
+    private Map<Integer, Run> run(ShopDatabase database, Map<String, ?> settings) {
+        try (Instance instance = new Instance(database, settings, this::afterCommit)) {
             instance.prepare();
             Map<Integer, Run> runs = new LinkedHashMap<>();
             for (int percent : WRITE_PERCENTS) {
-                runs.put(percent, new Run(instance.serve(Traffic.mix(percent)), instance.serve(Traffic.everyPage())));
+                runs.put(
+                        percent,
+                        new Run(
+                                instance.serve(Traffic.readOnlyPages()),
+                                instance.serve(Traffic.mix(percent)),
+                                instance.serve(Traffic.everyPage())));
             }
             return runs;
         }
     }
 
-    private Map<Integer, Run> runClient() throws IOException {
+    private Map<Integer, Run> runClient(ShopDatabase database) throws IOException {
         String address;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = "127.0.0.1:" + socket.getLocalPort();
@@ -75,7 +87,7 @@ enum CacheSetup {
         CacheManager server = Caching.getCachingProvider("io.concordcache.jcache.ConcordCachingProvider")
                 .getCacheManager(member, null);
         try (server) {
-            return run(Map.of(FACTORY, "concord", "hibernate.cache.concord.uri", "concord://" + address));
+            return run(database, Map.of(FACTORY, "concord", "hibernate.cache.concord.uri", "concord://" + address));
         }
     }
 

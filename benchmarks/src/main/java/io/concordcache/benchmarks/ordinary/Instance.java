@@ -3,27 +3,24 @@ package io.concordcache.benchmarks.ordinary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.function.BiConsumer;
-import org.h2.jdbcx.JdbcConnectionPool;
 import org.hibernate.Cache;
 import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
 
-/** One instance of the shop on its own in-memory H2 database. */
+/** One instance of the shop on its own database. */
 final class Instance implements AutoCloseable {
-    private final JdbcConnectionPool pool =
-            JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID() + ";QUERY_CACHE_SIZE=64", "", "");
-    private final StatementLog log = new StatementLog();
+    private final ShopDatabase database;
     private final SessionFactory factory;
     private final BiConsumer<Cache, Request> afterCommit;
 
-    Instance(Map<String, ?> cacheSettings, BiConsumer<Cache, Request> afterCommit) {
+    Instance(ShopDatabase database, Map<String, ?> cacheSettings, BiConsumer<Cache, Request> afterCommit) {
+        this.database = database;
         this.afterCommit = afterCommit;
         Configuration configuration = new Configuration()
                 .setProperty("hibernate.hbm2ddl.auto", "create-only")
                 .setProperty("hibernate.cache.use_query_cache", "true");
-        configuration.getProperties().put("jakarta.persistence.nonJtaDataSource", log.observe(pool));
+        configuration.getProperties().put("jakarta.persistence.nonJtaDataSource", database.dataSource());
         configuration.getProperties().putAll(cacheSettings);
         Shop.ENTITIES.forEach(configuration::addAnnotatedClass);
         factory = configuration.buildSessionFactory();
@@ -42,7 +39,7 @@ final class Instance implements AutoCloseable {
         for (Request request : requests) {
             List<String> page = factory.fromTransaction(session -> new Shop(session, request).serve());
             afterCommit.accept(factory.getCache(), request);
-            responses.add(new Response(request, page, log.drain()));
+            responses.add(new Response(request, page, database.drainStatements()));
         }
         return responses;
     }
@@ -50,6 +47,5 @@ final class Instance implements AutoCloseable {
     @Override
     public void close() {
         factory.close();
-        pool.dispose();
     }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.logging.LogManager;
 
 /** Counts the statements and wrong answers of the ordinary model with each cache. */
@@ -24,15 +25,17 @@ public final class OrdinaryComparison {
     /** Takes the output directory. */
     public static void main(String[] arguments) throws IOException {
         LogManager.getLogManager().reset();
-        FigureTable table = measure(CacheSetup.values()).toTable();
+        FigureTable table = measure(InMemoryDatabase::new, CacheSetup.values()).toTable();
         Files.writeString(Files.createDirectories(Path.of(arguments[0])).resolve("ordinary.tsv"), table.toText());
         System.out.println(table.toMarkdown());
     }
 
-    static OrdinaryComparison measure(CacheSetup... caches) throws IOException {
+    static OrdinaryComparison measure(Supplier<ShopDatabase> databases, CacheSetup... caches) throws IOException {
         OrdinaryComparison comparison = new OrdinaryComparison();
         for (CacheSetup cache : caches) {
-            comparison.runs.put(cache, cache.measure());
+            try (ShopDatabase database = databases.get()) {
+                comparison.runs.put(cache, cache.measure(database));
+            }
         }
         return comparison;
     }

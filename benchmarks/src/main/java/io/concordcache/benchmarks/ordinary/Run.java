@@ -11,9 +11,10 @@ import java.util.stream.Stream;
 /**
  * The responses of one cache at one share of writes.
  *
+ * @param warm the pages that write nothing, on the warm cache before the mix; their statements do not count
  * @param check every page once more after the mix; its statements do not count
  */
-record Run(List<Response> mix, List<Response> check) {
+record Run(List<Response> warm, List<Response> mix, List<Response> check) {
     long statements() {
         return mix.stream().mapToLong(response -> response.statements().size()).sum();
     }

@@ -44,6 +44,12 @@ final class Traffic {
                 .toList();
     }
 
+    static List<Request> readOnlyPages() {
+        return everyPage().stream()
+                .filter(page -> page.action() != Action.SHOW_ACCOUNT)
+                .toList();
+    }
+
     private static Stream<Request> pages(Action action, int count) {
         return IntStream.rangeClosed(1, count).mapToObj(id -> new Request(action, id, id, id, 0));
     }

@@ -1,0 +1,48 @@
+package io.concordcache.benchmarks.ordinary;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What writes cost on an ordinary mapping, compared with the cheapest Ehcache setup that answers correctly. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class OrdinaryContract {
+    /** Set by the subclass before all tests. */
+    OrdinaryComparison comparison;
+
+    @ParameterizedTest
+    @CsvSource({"SINGLE_NODE, 1", "SINGLE_NODE, 5", "CLIENT, 1", "CLIENT, 5"})
+    void answersCorrectlyWithAtMostAQuarterMoreSqlThanEhcache(CacheSetup concord, int writePercent) {
+        Run ehcache = comparison.run(CacheSetup.EHCACHE_MANUAL, writePercent);
+        Run run = comparison.run(concord, writePercent);
+        System.out.println(concord + ", " + writePercent + " % writes: " + run.statements() + " statements, Ehcache "
+                + ehcache.statements() + ", no cache "
+                + comparison.run(CacheSetup.NONE, writePercent).statements());
+
+        assertThat(comparison.wrongAnswers(CacheSetup.EHCACHE_MANUAL, writePercent))
+                .isEmpty();
+        assertThat(comparison.wrongAnswers(concord, writePercent)).isEmpty();
+        assertThat(run.statements())
+                .as("Concord ran %s%nEhcache ran %s", run.statementCounts(), ehcache.statementCounts())
+                .isLessThanOrEqualTo(ehcache.statements() * 5 / 4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SINGLE_NODE, 1", "SINGLE_NODE, 5", "CLIENT, 1", "CLIENT, 5"})
+    void aWarmPageNeedsNoSql(CacheSetup concord, int writePercent) {
+        assertThat(comparison.run(concord, writePercent).warm())
+                .isNotEmpty()
+                .flatMap(Response::statements)
+                .isEmpty();
+    }
+
+    @Test
+    void countsStatementsOfEveryUncachedRequest() {
+        assertThat(comparison.run(CacheSetup.NONE, 1).mix())
+                .hasSize(2000)
+                .noneMatch(response -> response.statements().isEmpty());
+    }
+}
