@@ -15,7 +15,7 @@ defaults:
 jobs:
   all:
     runs-on: ubuntu-latest
-    timeout-minutes: 300
+    timeout-minutes: 360
     container: # the tests use Debian's packages, and create network namespaces and mounts
       image: debian:bookworm
       options: --privileged --init --shm-size=4g
@@ -25,7 +25,11 @@ jobs:
         with:
           fetch-depth: 0 # the upgrade tests build older releases
       - run: git config --global --add safe.directory "$PWD"
-      - run: tests/prerequisites --packages all | xargs apt-get install -y -q --no-install-recommends
+      - run: tests/install-packages all
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: tests/install-databases
       - run: tests/run all
       - uses: actions/upload-artifact@v5
         if: always()
