@@ -7,6 +7,7 @@ import io.concordcache.hibernate.change.ChangePoller;
 import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.ValueCodec;
 import io.concordcache.hibernate.compat.CacheEntryGuard;
+import io.concordcache.hibernate.compat.CollectionListenerAdapter;
 import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.compat.FlushPlanDecorators;
 import io.concordcache.hibernate.compat.LoadListenerAdapter;
@@ -145,6 +146,7 @@ final class SessionFactoryCache implements RegionContext {
         settings().checkTables(mapping().graph().tables());
         mapping().limitations().warnings().forEach(LOG::warn);
         LoadListenerAdapter.install(sessionFactory(), PlannedFind::aroundLoad);
+        CollectionListenerAdapter.install(sessionFactory(), StaleEntryEvictor::evictCollection);
         PostLoadListenerAdapter.install(sessionFactory(), PlannedFind::deferralOf);
         MultiLoadDecorator.install(
                 sessionFactory(),

@@ -14,11 +14,14 @@ import org.hibernate.StaleObjectStateException;
 import org.hibernate.StaleStateException;
 import org.hibernate.cache.spi.access.CollectionDataAccess;
 import org.hibernate.cache.spi.access.EntityDataAccess;
+import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.dialect.lock.OptimisticEntityLockException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.InitializeCollectionEvent;
 import org.hibernate.exception.ConstraintViolationException;
 import org.hibernate.exception.DataException;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
+import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -107,6 +110,22 @@ public final class StaleEntryEvictor {
         if (entity.getFactory().getCache().getTimestampsCache().getRegion() instanceof TimestampsRegionImpl timestamps
                 && timestamps.isUsable()) {
             Arrays.stream(entity.getQuerySpaces()).map(KeyCodec::ofQuerySpace).forEach(timestamps::offerEviction);
+        }
+    }
+
+    /** Evicts a collection that lists a deleted row. */
+    public static void evictCollection(InitializeCollectionEvent event) {
+        SharedSessionContractImplementor session = event.getSession();
+        PersistentCollection<?> collection = event.getCollection();
+        CollectionPersister role =
+                session.getFactory().getMappingMetamodel().getCollectionDescriptor(collection.getRole());
+        CollectionDataAccess access = role.getCacheAccessStrategy();
+        if (access != null
+                && access.getRegion() instanceof BaseRegion region
+                && access.generateCacheKey(
+                                collection.getKey(), role, session.getFactory(), session.getTenantIdentifier())
+                        instanceof RegionKey key) {
+            region.evictStale(List.of(key.bytes()));
         }
     }
 }

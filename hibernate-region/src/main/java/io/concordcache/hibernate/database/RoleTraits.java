@@ -2,6 +2,7 @@ package io.concordcache.hibernate.database;
 
 import io.concordcache.hibernate.compat.MutationType;
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Collation;
 import io.concordcache.hibernate.mapping.Dependency;
 import io.concordcache.hibernate.mapping.KeyEquality;
 import io.concordcache.hibernate.mapping.Role;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.metamodel.mapping.ModelPart;
 import org.hibernate.persister.entity.EntityPersister;
@@ -21,6 +23,7 @@ public final class RoleTraits {
     private final Map<Role, KeyEquality> keys = new HashMap<>();
     private final Set<Role> setOnInsert = new HashSet<>();
     private final Set<Role> setOnUpdate = new HashSet<>();
+    private final Set<Role> onlyAssumed = new HashSet<>();
     private final Set<String> withHiddenTriggers = new TreeSet<>();
 
     RoleTraits(DatabaseSchema schema, CacheMapping mapping, SessionFactoryImplementor factory) {
@@ -47,6 +50,14 @@ public final class RoleTraits {
         }
         if (table.hidesTriggers()) {
             withHiddenTriggers.add(row.table());
+            if (!missesChange(
+                    row,
+                    table.setOnUpdate().stream()
+                            .filter(column -> !column.equals(DatabaseSchema.ANY_COLUMN))
+                            .collect(Collectors.toSet()),
+                    List.of())) {
+                onlyAssumed.add(row.role());
+            }
         }
     }
 
@@ -65,6 +76,12 @@ public final class RoleTraits {
     /** Returns whether the database may set a column of an entity or natural id in an insert or update, without Hibernate's knowledge. */
     public boolean isRewritten(Role role, MutationType event) {
         return (event == MutationType.INSERT ? setOnInsert : setOnUpdate).contains(role);
+    }
+
+    /** Returns whether an update must invalidate a natural id that it leaves unchanged. A trigger that is only assumed does not justify clearing the role. */
+    public boolean mayChangeKey(Role role) {
+        return setOnUpdate.contains(role)
+                && !(onlyAssumed.contains(role) && keyEquality(role).collation() == Collation.LOOSE);
     }
 
     Set<String> tablesWithHiddenTriggers() {

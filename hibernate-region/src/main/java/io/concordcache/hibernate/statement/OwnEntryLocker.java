@@ -144,7 +144,7 @@ final class OwnEntryLocker {
     /** A trigger may change a natural id that Hibernate takes for unchanged. */
     private void lockIfSetByDatabase(WriteContext write, Role role, EntityEntry entry) {
         Object[] state = entry.getLoadedState();
-        if (state != null && context.database().roles().isRewritten(role, MutationType.UPDATE)) {
+        if (state != null && context.database().roles().mayChangeKey(role)) {
             EntityPersister entity = entry.getPersister();
             Object loaded = entity.getNaturalIdMapping().extractNaturalIdFromEntityState(state);
             if (loaded != null && entity.getNaturalIdMapping().isMutable()) {

@@ -82,12 +82,14 @@ class HealingTest extends BankFixture {
     }
 
     @Test
-    void anEditOfADeletedRowEvictsIt() {
+    void aDeletedRowAndItsCollectionHeal() {
         openWarm(Map.of());
         sql("delete from Account where id = 2");
 
         assertFailsOnce(session ->
                 Optional.ofNullable(session.find(Account.class, 2L)).ifPresent(account -> account.balance++));
+        assertFailsOnce(
+                session -> assertThat(session.find(Customer.class, 1L).accounts).hasSize(1));
     }
 
     @ParameterizedTest
