@@ -262,9 +262,16 @@ final class SessionFactoryCache implements RegionContext {
     }
 
     private void observe(SharedSessionContractImplementor session) {
-        ConnectionObserver.observe(
-                session,
-                (owner, jdbc, user) -> TransactionSync.of(owner).connection().onUse(jdbc, user));
+        ConnectionObserver.observe(session, (owner, jdbc, user) -> {
+            TransactionSync.of(owner).connection().onUse(jdbc, user);
+            if (user == ConnectionObserver.User.APPLICATION) {
+                FreshnessGate.onExposure(owner);
+            }
+        });
+        ChangePoller poller = changePoller;
+        if (poller != null) {
+            poller.observe(session);
+        }
     }
 
     @Override

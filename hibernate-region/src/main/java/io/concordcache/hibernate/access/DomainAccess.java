@@ -113,7 +113,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                 && !TransactionSync.of(session).locks().isPending(handle(), key)
                 && (isImmutable() || TransactionSync.of(session).view().allowsHits())
                 && !TransactionSync.of(session).view().isAboutToChange(handle(), key)
-                && context().freshness().allows(role, session);
+                && context().freshness().allows(role, key, session);
     }
 
     @Override

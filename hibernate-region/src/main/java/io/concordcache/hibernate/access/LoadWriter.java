@@ -54,7 +54,7 @@ record LoadWriter(
     private boolean send(Bytes state, BooleanSupplier sending) {
         FreshnessGate freshness = region.context().freshness();
         if (freshness.watches(role)) {
-            return freshness.allowsLoad(role, session) && transaction().sendAfterCommit(state, sending);
+            return freshness.allowsLoad(role, key, session) && transaction().sendAfterCommit(state, sending);
         }
         return transaction().mayReadOwnChanges()
                 ? transaction().sendAfterCommit(state, sending)

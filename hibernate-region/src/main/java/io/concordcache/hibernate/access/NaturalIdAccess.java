@@ -48,6 +48,14 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
         return ((RegionKey) cacheKey).id();
     }
 
+    @Override
+    public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
+        Object id = super.get(session, key);
+        return id == null || !isWatched() || new NaturalIdHitCheck(session, role().name(), (RegionKey) key).allows(id)
+                ? id
+                : null;
+    }
+
     /** Unless it is reading the entity's row, Hibernate has the value from a load by id or by natural id. */
     @Override
     boolean equalsLoadById(SharedSessionContractImplementor session, RegionKey key, Object id) {

@@ -1,5 +1,7 @@
 package io.concordcache.hibernate.change;
 
+import io.concordcache.hibernate.compat.SpringConnections;
+import io.concordcache.hibernate.compat.WorkObserver;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.WatchedTable;
 import io.concordcache.hibernate.region.RegionContext;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -34,6 +37,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.cache.CacheException;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -50,7 +54,7 @@ public final class ChangePoller implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
-    private static final int MAX_EXTRA_POLLS = 8;
+    private static final int MAX_EXTRA_POLLS = 15;
     private static final String PERMISSION_DENIED = "42501";
 
     /** What a poll has found in the database. */
@@ -78,6 +82,8 @@ public final class ChangePoller implements AutoCloseable {
             new ThreadPoolExecutor.DiscardPolicy());
     private final PollConnections connections;
     private final LagMonitor lag;
+    private final UnpolledCommits ownCommits = new UnpolledCommits();
+    private final SessionChanges.Shared sessions;
     private final AtomicInteger storeCalls = new AtomicInteger();
     private final RateLimitedLogger failureLimit = new RateLimitedLogger(LOG, 3, Duration.ofMinutes(1));
     private final AtomicBoolean isFailureLogged = new AtomicBoolean();
@@ -113,7 +119,22 @@ public final class ChangePoller implements AutoCloseable {
         translator = new ChangeTranslator(context, tables);
         connections = new PollConnections(context.sessionFactory());
         lag = new LagMonitor(maxStaleness, POLLS_PER_BOUND);
+        sessions = new SessionChanges.Shared(
+                translator,
+                ownCommits,
+                new SpringConnections(context.sessionFactory().getServiceRegistry()),
+                this::routines);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    private Set<String> routines() {
+        Installation known = installation;
+        return known == null ? Set.of() : known.routines();
+    }
+
+    /** Lets a new session see its own plain SQL. */
+    public void observe(SharedSessionContractImplementor session) {
+        WorkObserver.observe(session, new SessionChanges(session, sessions));
     }
 
     /** Starts polling. Waits for the first poll, unless the database has not responded yet. */
@@ -136,14 +157,13 @@ public final class ChangePoller implements AutoCloseable {
     }
 
     private void checkProgress() {
+        ownCommits.removeBefore(System.nanoTime() - maxStaleness.toNanos());
         Installation known = installation;
         if (known != null && !known.hasSharedObjects()) {
             return; // logged with its remedy
         }
         lag.sample(activity(), lagMillis());
-        if (failure == null
-                && connections.isWaiting()
-                && connections.nanosSinceLastRequest() > intervalNanos() * 3 / 2) {
+        if (failure == null && connections.isWaiting() && connections.nanosSinceLastRequest() > intervalNanos() / 2) {
             extraPolls.execute(() -> {
                 var unused = poll();
             });
@@ -329,6 +349,7 @@ public final class ChangePoller implements AutoCloseable {
                         reading.beganNanos,
                         translator.readersOf(
                                 reading.installation.unwatched().stream().map(Installation.TableState::table)));
+        ownCommits.removeBefore(reading.beganNanos);
         polledAtNanos = reading.beganNanos;
         if (!changes.isEmpty() || pending.cursor().needsRenewal()) {
             unsaved.set(reading);

@@ -19,6 +19,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreMetrics;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -92,6 +93,25 @@ final class ChangeTranslator {
     /** Returns the cached roles and the query spaces that are read from these tables. */
     Set<Object> readersOf(Stream<WatchedTable> some) {
         return some.flatMap(table -> Stream.<Object>concat(roles(table), table.spaces().stream()))
+                .collect(Collectors.toSet());
+    }
+
+    Set<Object> readersOf(Collection<String> names) {
+        return readersOf(names.stream().flatMap(name -> tables.getOrDefault(name, List.of()).stream()));
+    }
+
+    /** Returns the query spaces, the whole roles and the single keys that the changes invalidate. */
+    Set<Object> changedBy(List<RowChange> changes) {
+        Set<Outbox.Item> items = translate(changes);
+        return Stream.<Object>concat(
+                        readersOf(changes.stream()
+                                        .map(RowChange::table)
+                                        .distinct()
+                                        .toList())
+                                .stream()
+                                .filter(reader -> !(reader instanceof Role role)
+                                        || items.contains(new Outbox.Item(context.handleOf(role), null))),
+                        items.stream().filter(item -> !item.isSpace()).flatMap(item -> Stream.ofNullable(item.key())))
                 .collect(Collectors.toSet());
     }
 

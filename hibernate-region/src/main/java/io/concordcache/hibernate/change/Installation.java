@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sharedDdl installs the shared tables and functions
  * @param tables in the order of the watched tables
+ * @param routines the lower-case names of the functions and procedures that may write
  */
-record Installation(boolean hasSharedObjects, String sharedDdl, List<TableState> tables) {
+record Installation(boolean hasSharedObjects, String sharedDdl, List<TableState> tables, Set<String> routines) {
     /**
      * The triggers of one table.
      *

@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class PostgresqlCatalog {
     private static final int OLDEST_VERSION = 14;
 
-    /** Ignores white space, which migration tools and editors change. */
+    /** Ignores white space, which migration tools and editors change. Also lists the volatile routines that are neither built in nor written in C. */
     private static final String SHARED = """
-        select concat_ws('/', p.xmin, p.oid, c.relfilenode, (select sum(xmin::text::bigint) from pg_enum))
+        select concat_ws('/', p.xmin, p.oid, c.relfilenode, (select sum(xmin::text::bigint) from pg_enum)),
+          array(select distinct lower(proname::text collate "default") from pg_proc where oid >= 16384 and provolatile = 'v' and probin is null and prorettype <> 'trigger'::regtype)
         from pg_proc p, pg_class c join pg_namespace n on n.oid = c.relnamespace
         where p.oid = to_regproc(?) and c.oid = to_regclass(?) and to_regclass(?) is not null and to_regproc(?) is not null
           and translate(p.prosrc, E' \\t\\r\\n', '') = translate(format(?, n.nspname), E' \\t\\r\\n', '')
@@ -51,6 +52,8 @@ final class PostgresqlCatalog {
           left join pg_trigger t on t.tgrelid = tree.oid and t.tgname = ?::name
         order by n, is_root desc, tree.oid, r.tgname
         """;
+
+    private record SharedObjects(String version, Set<String> routines) {}
 
     /** @param kind empty if there is no such relation */
     private record Relation(
@@ -87,10 +90,11 @@ final class PostgresqlCatalog {
                     + database.getDatabaseProductVersion());
         }
         String function = ddl.shared(PostgresqlDdl.RECORD);
-        List<String> shared = Statements.query(
+        List<SharedObjects> shared = Statements.query(
                 connection,
                 SHARED,
-                row -> row.getString(1),
+                row -> new SharedObjects(
+                        row.getString(1), Set.of((String[]) row.getArray(2).getArray())),
                 function,
                 ddl.shared(PostgresqlDdl.CHANGES),
                 ddl.shared(PostgresqlDdl.CURSORS),
@@ -108,12 +112,13 @@ final class PostgresqlCatalog {
                         PostgresqlDdl.TRUNCATE_TRIGGER)
                 .stream()
                 .collect(Collectors.groupingBy(Relation::table, TreeMap::new, Collectors.toList()));
+        String sharedVersion =
+                shared.stream().map(SharedObjects::version).toList().toString();
         return new Installation(
                 !shared.isEmpty(),
                 sharedDdl,
-                trees.values().stream()
-                        .map(tree -> state(tree, shared.toString()))
-                        .toList());
+                trees.values().stream().map(tree -> state(tree, sharedVersion)).toList(),
+                shared.isEmpty() ? Set.of() : shared.get(0).routines);
     }
 
     private static Relation relation(ResultSet row) throws SQLException {

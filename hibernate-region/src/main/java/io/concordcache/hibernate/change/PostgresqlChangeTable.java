@@ -135,7 +135,7 @@ final class PostgresqlChangeTable {
         return heads.isEmpty() ? null : new Pending(heads.get(0).cursor, heads.get(0).snapshot, rows, found);
     }
 
-    private static RowChange change(ResultSet row) throws SQLException {
+    static RowChange change(ResultSet row) throws SQLException {
         String operation = row.getString(3);
         if (operation == null) {
             return RowChange.ofWholeTable(row.getString(2));

@@ -55,6 +55,8 @@ enum Coupling {
     EXCEPTION_CONVERTER(Need.ALWAYS, "internal.AbstractSharedSessionContract#exceptionConverter"),
     REFRESH(Need.ALWAYS, "event.spi.RefreshEventListener#onRefresh/1"),
     UPGRADE_LOCK(Need.ALWAYS, "loader.ast.internal.LoaderHelper#upgradeLock/4"),
+    JDBC_COORDINATOR(Need.ALWAYS, "internal.AbstractSharedSessionContract#jdbcCoordinator"),
+    COORDINATE_WORK(Need.ALWAYS, "engine.jdbc.spi.JdbcCoordinator#coordinateWork/1"),
     STATELESS_REFRESH(Need.ALWAYS, "internal.StatelessSessionImpl#refresh/3"),
 
     QUERY_SQL(Need.QUERY_CACHE, "cache.spi.QueryKey#sqlQueryString"),

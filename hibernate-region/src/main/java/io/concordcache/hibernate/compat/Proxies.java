@@ -61,6 +61,10 @@ final class Proxies {
         }
     }
 
+    static @Nullable Advice adviceOf(Object service) {
+        return isProxy(service) ? ((Handler) Proxy.getInvocationHandler(service)).advice : null;
+    }
+
     /** Returns the decorated object, or the argument if it is no proxy. */
     static Object targetOf(Object service) {
         return isProxy(service) ? ((Handler) Proxy.getInvocationHandler(service)).target : service;

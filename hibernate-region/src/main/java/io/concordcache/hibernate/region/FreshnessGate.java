@@ -1,14 +1,26 @@
 package io.concordcache.hibernate.region;
 
+import io.concordcache.hibernate.compat.WorkObserver;
 import io.concordcache.hibernate.config.SqlChangeSettings;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.raft.core.Bytes;
 import java.util.Set;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 
 /** Sends reads of watched tables to the database, unless this node has recently applied their changes by plain SQL. Thread-safe. */
 public final class FreshnessGate {
+    /** Knows the plain SQL of a session's transaction, and that of this node which no poll has seen. A reader is a role, or a query space without a key. */
+    public interface OwnChanges {
+        /** Records that the application takes the session's connection. */
+        void onExposure();
+
+        boolean allowsHit(Object reader, @Nullable Bytes key);
+
+        boolean allowsLoad(Object reader, @Nullable Bytes key);
+    }
+
     /** @param denied roles and query spaces */
     private record Poll(long beganNanos, Set<Object> denied) {}
 
@@ -57,28 +69,52 @@ public final class FreshnessGate {
                 : ((watched.hasTenants || !keyHasTenant) && isFresh(role)) || !watched.readers.contains(role);
     }
 
-    /** Must be called before the store is read. May run a statement in the session's transaction. */
-    public boolean allows(Role role, SharedSessionContractImplementor session) {
-        return allows(role, session.getTenantIdentifierValue() != null);
+    /** Must be called before the store is read. May run statements in the session's transaction. */
+    public boolean allows(Role role, Bytes key, SharedSessionContractImplementor session) {
+        OwnChanges own = ownChanges(role, session);
+        // In this order, because this node's commits are remembered only for the bound.
+        return (own == null || own.allowsHit(role, key)) && allows(role, session.getTenantIdentifierValue() != null);
     }
 
     /** Must be called before the store is read. May run a statement in the session's transaction. */
     public boolean allowsSpace(String space, SharedSessionContractImplementor session) {
-        return allowsSpace(space);
+        OwnChanges own = ownChanges(space, session);
+        return (own == null || own.allowsHit(space, null)) && allowsSpace(space);
     }
 
     /** Returns false if what the session has just loaded may show its own plain SQL. */
-    public boolean allowsLoad(Role role, SharedSessionContractImplementor session) {
-        return true;
+    public boolean allowsLoad(Role role, Bytes key, SharedSessionContractImplementor session) {
+        OwnChanges own = ownChanges(role, session);
+        return own == null || own.allowsLoad(role, key);
     }
 
     /** Returns false if the result that the session has just loaded may show its own plain SQL. */
     public boolean allowsLoadOfSpaces(Set<String> spaces, SharedSessionContractImplementor session) {
-        return true;
+        return !isEnabled
+                || spaces.stream().allMatch(space -> {
+                    OwnChanges own = ownChanges(space, session);
+                    return own == null || own.allowsLoad(space, null);
+                });
+    }
+
+    /** Records that the application takes the session's connection. */
+    public static void onExposure(SharedSessionContractImplementor session) {
+        if (WorkObserver.listenerOf(session) instanceof OwnChanges own) {
+            own.onExposure();
+        }
+    }
+
+    private @Nullable OwnChanges ownChanges(Object reader, SharedSessionContractImplementor session) {
+        Scope watched = scope;
+        return watched != null
+                        && watched.readers.contains(reader)
+                        && WorkObserver.listenerOf(session) instanceof OwnChanges own
+                ? own
+                : null;
     }
 
     /** Denies a watched table under another spelling than the one that is invalidated. */
-    boolean allowsSpace(String space) {
+    private boolean allowsSpace(String space) {
         Scope watched = scope;
         if (watched == null) {
             return !isEnabled;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.hibernate.CacheMode;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -76,6 +77,49 @@ class ReusedKeyTest extends ChangeFixture {
         assertThatThrownBy(() -> insert(writer, new Shop.Coupon())).hasStackTraceContaining("on-unavailable");
 
         assertThat(count("Coupon")).isZero();
+    }
+
+    @Test
+    void aNaturalIdDoesNotLeadToTheRowThatHasTakenItsId() {
+        startShop(SETTINGS);
+        byCode("a").caches("tea");
+        byCode("b").caches("rice");
+        Shop.Product product = new Shop.Product();
+        product.id = 1;
+        product.code = "z";
+        product.name = "new";
+
+        sql("delete from Product where id = 1");
+        insert(Writer.SESSION, product);
+
+        assertThat(byCode("a").get()).isEqualTo("null");
+        product(1).caches("new");
+        assertThat(byCode("a").get()).isEqualTo("null");
+        app.inSession(session -> {
+            session.find(Shop.Product.class, 1L);
+            assertThat(byCode("a").work().apply(session)).isNull();
+        });
+        byCode("b").stillHits("rice");
+    }
+
+    @Test
+    @SuppressWarnings({"deprecation", "removal"}) // Hibernate 6.6 has no alternative
+    void norDoesACompoundNaturalId() {
+        app = open(SETTINGS, Shop.Category.class, Shop.Product.class, Shop.Shelf.class);
+        change(
+                "insert into Category (id) values (1), (2); insert into Shelf (id, category_id, zone, aisle, height, name) values (1, 1, 'n', 2, 3, 'old')");
+        Read shelf = read(session -> session.byNaturalId(Shop.Shelf.class)
+                .using("category", session.getReference(Shop.Category.class, 1L))
+                .using("place", new Shop.Place("n", 2))
+                .using("height", 3)
+                .load());
+        shelf.caches("old");
+
+        sql("update Shelf set category_id = 2, name = 'new'");
+        app.getCache().evictEntityData(Shop.Shelf.class, 1L);
+        find(Shop.Shelf.class, 1L).caches("new");
+
+        assertThat(shelf.get()).isEqualTo("null");
     }
 
     private void insert(Writer writer, Object entity) {

@@ -138,6 +138,24 @@ final class Shop {
         Place id;
     }
 
+    @Entity(name = "Shelf")
+    @Cacheable
+    @NaturalIdCache
+    static class Shelf extends Named {
+        @Id
+        long id;
+
+        @NaturalId
+        @ManyToOne(fetch = FetchType.LAZY)
+        Category category;
+
+        @NaturalId
+        Place place;
+
+        @NaturalId
+        int height;
+    }
+
     @Entity(name = "Holiday")
     @Cacheable
     static class Holiday extends Named {

@@ -1,0 +1,109 @@
+package io.concordcache.hibernate.compat;
+
+import java.lang.reflect.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
+import org.hibernate.boot.registry.classloading.spi.ClassLoadingException;
+import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
+import org.hibernate.service.ServiceRegistry;
+import org.jspecify.annotations.Nullable;
+
+/** Inspects the connections that Spring has bound to this thread, for {@code JdbcTemplate} and the like. Thread-safe. */
+public final class SpringConnections {
+    private static final String MANAGER = "org.springframework.transaction.support.TransactionSynchronizationManager";
+    private static final String HOLDER = "org.springframework.jdbc.datasource.ConnectionHolder";
+
+    private record Access(Member resources, Member resource, Member lentConnection, Member handle, Member isOpen) {
+        boolean isReturned(Object holder) {
+            return Members.get(lentConnection, holder) == null
+                    && Members.get(handle, holder) != null
+                    && Boolean.FALSE.equals(Members.get(isOpen, holder));
+        }
+
+        Object lastUse(Object holder) {
+            Object source = Members.get(handle, holder);
+            if (source != null && Proxies.adviceOf(source) instanceof UseMarker known) {
+                return known.lastUse;
+            }
+            UseMarker marker = new UseMarker();
+            Proxies.decorate(handle, holder, marker);
+            return marker.lastUse;
+        }
+    }
+
+    private static final class UseMarker implements Proxies.Advice {
+        private Object lastUse = new Object();
+
+        @Override
+        public @Nullable Object around(String method, Object[] arguments, Proxies.Invocation invocation)
+                throws Throwable {
+            lastUse = new Object();
+            return invocation.proceed();
+        }
+    }
+
+    private final @Nullable Access access;
+    private final @Nullable DataSource dataSource;
+
+    public SpringConnections(ServiceRegistry services) {
+        access = find(services.requireService(ClassLoaderService.class));
+        ConnectionProvider provider = services.getService(ConnectionProvider.class);
+        dataSource = provider != null && provider.isUnwrappableAs(DataSource.class)
+                ? provider.unwrap(DataSource.class)
+                : null;
+    }
+
+    private static @Nullable Access find(ClassLoaderService classes) {
+        try {
+            return new Access(
+                    Members.require(classes.classForName(MANAGER), "getResourceMap/0"),
+                    Members.require(classes.classForName(MANAGER), "getResource/1"),
+                    Members.require(classes.classForName(HOLDER), "currentConnection"),
+                    Members.require(classes.classForName(HOLDER), "connectionHandle"),
+                    Members.require(classes.classForName(HOLDER), "isOpen/0"));
+        } catch (ClassLoadingException | IllegalStateException withoutSpring) {
+            return null;
+        }
+    }
+
+    /** Returns whether Spring holds a connection of Hibernate's data source. Under JTA, it does so from the first use of JDBC. */
+    public boolean isBound() {
+        return access != null
+                && (dataSource == null ? holders(access).findAny().isPresent() : ownHolder(access) != null);
+    }
+
+    /** Returns whether Spring manages the connection and has got it back, so that its next use will be noticed. */
+    public boolean isReturned() {
+        Access spring = access;
+        return spring != null
+                && holders(spring).findAny().isPresent()
+                && holders(spring).allMatch(spring::isReturned);
+    }
+
+    /** Returns a value that changes whenever Spring lends the connection; empty if it holds none. Under JTA, it does not ask the session. */
+    public List<Object> lastUse() {
+        Access spring = access;
+        return spring != null && isBound()
+                ? holders(spring).map(spring::lastUse).toList()
+                : List.of();
+    }
+
+    private @Nullable Object ownHolder(Access spring) {
+        return dataSource == null
+                ? null
+                : Members.get(spring.resource, spring.resource.getDeclaringClass(), dataSource);
+    }
+
+    /** The transaction manager may know the data source through another wrapper than Hibernate does. */
+    private Stream<?> holders(Access spring) {
+        Object own = ownHolder(spring);
+        Map<?, ?> all =
+                (Map<?, ?>) Objects.requireNonNull(Members.get(spring.resources, spring.resources.getDeclaringClass()));
+        Stream<?> candidates = own == null ? all.values().stream() : Stream.of(own);
+        return candidates.filter(spring.lentConnection.getDeclaringClass()::isInstance);
+    }
+}
