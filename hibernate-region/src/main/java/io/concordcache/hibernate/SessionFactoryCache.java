@@ -264,7 +264,7 @@ final class SessionFactoryCache implements RegionContext {
     private void observe(SharedSessionContractImplementor session) {
         ConnectionObserver.observe(session, (owner, jdbc, user) -> {
             TransactionSync.of(owner).connection().onUse(jdbc, user);
-            if (user == ConnectionObserver.User.APPLICATION) {
+            if (user == ConnectionObserver.User.APPLICATION || user == ConnectionObserver.User.SPRING_JDBC) {
                 FreshnessGate.onExposure(owner);
             }
         });

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.hibernate.cache.spi.entry.CacheEntry;
-import org.hibernate.cache.spi.entry.ReferenceCacheEntryImpl;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -52,9 +51,7 @@ final class NaturalIdHitCheck {
             return false;
         }
         CacheEntry entry = (CacheEntry) root.getCacheEntryStructure().destructure(value, session.getFactory());
-        return entry.isReferenceEntry()
-                ? matchesInstance(((ReferenceCacheEntryImpl) entry).getReference())
-                : matchesState(entry.getDisassembledState());
+        return matchesState(entry.getDisassembledState());
     }
 
     private boolean matchesInstance(Object entity) {

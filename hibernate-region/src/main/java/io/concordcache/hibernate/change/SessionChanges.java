@@ -2,6 +2,7 @@ package io.concordcache.hibernate.change;
 
 import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.compat.MutationType;
+import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.compat.SpringConnections;
 import io.concordcache.hibernate.compat.WorkObserver;
 import io.concordcache.hibernate.database.Connections;
@@ -123,7 +124,7 @@ final class SessionChanges implements WorkObserver.Listener, FreshnessGate.OwnCh
 
     /** Returns whether the application can run statements without asking the session for its connection. */
     private boolean isHeld() {
-        if (isJta()) {
+        if (SessionInternals.usesJta(session)) {
             List<Object> use = shared.spring.lastUse();
             if (!use.equals(lastSpringUse)) {
                 lastSpringUse = use;
@@ -133,12 +134,6 @@ final class SessionChanges implements WorkObserver.Listener, FreshnessGate.OwnCh
         }
         isLent = isLent && !shared.spring.isReturned();
         return runningWorks > 0 || isKept || isLent || ConnectionObserver.isProvided(session);
-    }
-
-    private boolean isJta() {
-        return session.getTransactionCoordinator()
-                .getTransactionCoordinatorBuilder()
-                .isJta();
     }
 
     private void update() {
@@ -171,7 +166,7 @@ final class SessionChanges implements WorkObserver.Listener, FreshnessGate.OwnCh
     /** @param withoutWrites the result if the connection has no transaction that could commit a change */
     private <T> T ask(Connections.Work<T> question, T withoutWrites) {
         boolean isConnected = connection().isPhysicallyConnected();
-        if (!connection().isOpen() || !(isConnected || isJta())) {
+        if (!connection().isOpen() || !(isConnected || SessionInternals.usesJta(session))) {
             return withoutWrites;
         }
         try {

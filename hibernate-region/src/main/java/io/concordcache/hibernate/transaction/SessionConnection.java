@@ -6,9 +6,6 @@ import io.concordcache.raft.jdbc.DriverConnections;
 import jakarta.transaction.Synchronization;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -23,7 +20,6 @@ public final class SessionConnection {
     private final ReadView view;
     private final Runnable onExposure;
     private boolean isExposed;
-    private long exposures;
 
     /** Set in JTA, where the session may have released its handle, or be closed, by the commit. */
     private @Nullable Connection driver;
@@ -32,7 +28,6 @@ public final class SessionConnection {
     private boolean observesReleases;
     private boolean observesCompletion;
     private boolean hasImplicitWrites;
-    private @Nullable Map<Class<?>, Object> attachments;
 
     /** @param onExposure runs each time that the application takes the connection */
     SessionConnection(SharedSessionContractImplementor session, ReadView view, Runnable onExposure) {
@@ -145,28 +140,15 @@ public final class SessionConnection {
         return hasImplicitWrites;
     }
 
-    /** Returns the object of this type that lasts until the transaction completes. */
-    public <T> T attachment(Class<T> type, Supplier<T> initial) {
-        if (attachments == null) {
-            attachments = new HashMap<>();
-        }
-        return type.cast(attachments.computeIfAbsent(type, first -> initial.get()));
-    }
-
     private void expose() {
         isExposed = true;
-        exposures++;
+
         onExposure.run();
     }
 
     /** Returns whether the application has the connection. It may then change rows, or roll a flush back, without Hibernate's knowledge. */
     public boolean isExposed() {
         return isExposed || ConnectionObserver.isProvided(session);
-    }
-
-    /** Returns how often the application has taken the connection since the session was opened. */
-    public long exposures() {
-        return exposures;
     }
 
     /** Returns false if the database will answer the commit with a rollback, or if that cannot be told. */
@@ -189,7 +171,7 @@ public final class SessionConnection {
     void afterCompletion() {
         endImplicit();
         view.afterCompletion();
-        attachments = null;
+
         driver = null;
         isExposed = false;
     }
