@@ -23,6 +23,7 @@ import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.HitPathCheck;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.read.PlannedFind;
+import io.concordcache.hibernate.read.PrimaryFallback;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.hibernate.region.RegionContext;
@@ -145,7 +146,11 @@ final class SessionFactoryCache implements RegionContext {
     void completeStartup() {
         settings().checkTables(mapping().graph().tables());
         mapping().limitations().warnings().forEach(LOG::warn);
-        LoadListenerAdapter.install(sessionFactory(), PlannedFind::aroundLoad);
+        LoadListenerAdapter.install(sessionFactory(), (event, type, loader) -> {
+            Runnable load = () -> PlannedFind.aroundLoad(event, type, loader);
+            load.run();
+            PrimaryFallback.afterLoad(event, type, load);
+        });
         CollectionListenerAdapter.install(sessionFactory(), StaleEntryEvictor::evictCollection);
         PostLoadListenerAdapter.install(sessionFactory(), PlannedFind::deferralOf);
         MultiLoadDecorator.install(

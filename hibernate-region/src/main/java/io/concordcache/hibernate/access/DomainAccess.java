@@ -107,6 +107,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     @Override
     public boolean isReadable(SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity) {
+        context().checkTenant(session);
         return storesValues()
                 && region.isUsable()
                 && !isBypassedBy(session, entity)

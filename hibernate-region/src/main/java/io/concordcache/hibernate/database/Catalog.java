@@ -19,7 +19,7 @@ interface Catalog {
         SET_DEFAULT
     }
 
-    /** @param name tells the keys of a table apart; empty if the key has none */
+    /** A foreign key. Its name tells the keys of a table apart, and is empty if it has none. */
     record ForeignKey(String name, TableName parent, Action onUpdate, Action onDelete) {}
 
     /** One column of a foreign key. */

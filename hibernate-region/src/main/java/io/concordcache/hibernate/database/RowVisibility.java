@@ -187,6 +187,17 @@ public final class RowVisibility {
             return;
         }
         nextSampleNanos = System.nanoTime() + SAMPLE_NANOS;
+        sample(session);
+    }
+
+    /** Asks for the session's search path and role, unless no table depends on them. */
+    public void sample(SharedSessionContractImplementor session) {
+        State known = state;
+        if (known == null
+                || Stream.concat(known.duplicated.keySet().stream(), known.schema.unreadableTables().stream())
+                        .noneMatch(known::isInDoubt)) {
+            return;
+        }
         try {
             Connection connection = ConnectionObserver.connectionOf(session);
             SearchPath path = SearchPath.of(connection);

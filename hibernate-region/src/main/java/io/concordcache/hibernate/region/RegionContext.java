@@ -8,8 +8,10 @@ import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.transaction.TransactionSync;
 import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 
 /** The services that a session factory's cache provides to its regions. */
 public interface RegionContext {
@@ -40,4 +42,11 @@ public interface RegionContext {
 
     /** Logs a message once for the session factory. Its text must not depend on data. */
     void warnOnce(String message);
+
+    /** Precedes a read. Notices a tenant that the application has selected on the session's connection. */
+    default void checkTenant(SharedSessionContractImplementor session) {
+        if (TransactionSync.of(session).connection().takeNewSettings()) {
+            database().visibility().sample(session);
+        }
+    }
 }

@@ -98,6 +98,7 @@ public final class StatementInvalidator implements StatementListener {
     }
 
     private Runnable beforeQuery(ExecutionContext execution, JdbcOperationQuery query) {
+        context.checkTenant(execution.getSession());
         context.database().beforeRead(query.getAffectedTableNames(), execution.getSession());
         TransactionSync transaction = TransactionSync.of(execution.getSession());
         Runnable endOrigin =

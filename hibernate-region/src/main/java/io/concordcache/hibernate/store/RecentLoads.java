@@ -12,6 +12,8 @@ public final class RecentLoads {
     private static final int CAPACITY = 8_192;
 
     /**
+     * The origin of one load.
+     *
      * @param sequence orders this node's loads by when they were queued, from 1
      * @param transaction the sequence number of the first load of the same transaction
      */

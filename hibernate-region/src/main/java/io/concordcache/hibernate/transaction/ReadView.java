@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Relates what a session's connection shows to the store's timestamps: which entries it may hit, and how old its loads are. Confined to the session's thread. */
 public final class ReadView {
-    private static final String REMEDY = ". To use the cache as at READ COMMITTED, set " + RegionSettings.PREFIX
-            + "isolation=ignore (see docs/databases.md)";
+    private static final String REMEDY = ". This needs no action. " + RegionSettings.PREFIX
+            + "isolation=ignore restores these hits, but gives up the level's guarantees for cached data (see docs/databases.md)";
 
     private static final String REPLICA =
-            "What sessions load from a read replica is cached only if it has not changed, and its region has existed, for "
+            "Sessions read from a replica. Its rows are not cached for a while after they change, or after their region is created or cleared. Set "
                     + RegionSettings.PREFIX
-                    + "replica-lag (by default a minute). Set that to the replica's longest lag (see docs/replicas.md)";
+                    + "replica-lag (Spring Boot: concord.replica-lag), by default a minute, to the replica's longest lag (see docs/replicas.md)";
 
     private final SharedSessionContractImplementor session;
     private final StoreConnection store;
@@ -116,6 +116,21 @@ public final class ReadView {
                 && (load.sequence() <= lastEarlierLoad || load.transaction() == firstOwnLoad);
     }
 
+    public boolean isOnReplica() {
+        return isOnReplica;
+    }
+
+    /** Runs a load that may hit entries which are newer than the snapshot. */
+    public void withNewerHits(Runnable load) {
+        long before = horizon;
+        horizon = Long.MAX_VALUE;
+        try {
+            load.run();
+        } finally {
+            horizon = before;
+        }
+    }
+
     boolean isImplicit() {
         return isImplicit;
     }
@@ -172,7 +187,9 @@ public final class ReadView {
             return database.replicas().reportsReplica(connection); // another server may be the tenant's own
         }
         // Between transactions, open-in-view keeps the connection of a read-only one.
-        return session.isDefaultReadOnly() || database.spring().isReadOnly() || !session.isTransactionInProgress()
+        boolean isReadOnly =
+                session.isDefaultReadOnly() || database.spring().isReadOnly() || !session.isTransactionInProgress();
+        return isReadOnly
                 ? database.replicas().isReplicaWhenReadOnly(connection)
                 : database.replicas().isReplica(connection);
     }

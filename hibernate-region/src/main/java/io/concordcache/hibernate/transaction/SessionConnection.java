@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What has happened on a session's JDBC connection in the current transaction. Confined to the session's thread. */
 public final class SessionConnection {
+    private static final Pattern SET = Pattern.compile("(?i)set\\b");
     private static final Pattern SAVEPOINT = Pattern.compile("(?i)(?:savepoint|save|rollback)\\b");
 
     private final SharedSessionContractImplementor session;
@@ -24,6 +25,7 @@ public final class SessionConnection {
     /** Set in JTA, where the session may have released its handle, or be closed, by the commit. */
     private @Nullable Connection driver;
 
+    private boolean mayHaveNewSettings;
     private boolean isQueryDue;
     private boolean observesReleases;
     private boolean observesCompletion;
@@ -49,6 +51,7 @@ public final class SessionConnection {
     public void beforeBulkStatement(String sql) {
         String statement = (sql.startsWith("/*") ? sql.substring(sql.indexOf("*/") + 2) : sql).stripLeading();
         view.isolation().onNativeStatement(statement);
+        mayHaveNewSettings |= SET.matcher(statement).lookingAt();
         if (SAVEPOINT.matcher(statement).lookingAt()) {
             expose();
         }
@@ -140,7 +143,15 @@ public final class SessionConnection {
         return hasImplicitWrites;
     }
 
+    /** Returns true once after the transaction's first use of JDBC, and after each native {@code set} statement. Either may select a tenant. */
+    public boolean takeNewSettings() {
+        boolean were = mayHaveNewSettings;
+        mayHaveNewSettings = false;
+        return were;
+    }
+
     private void expose() {
+        mayHaveNewSettings |= !isExposed;
         isExposed = true;
 
         onExposure.run();
@@ -174,5 +185,6 @@ public final class SessionConnection {
 
         driver = null;
         isExposed = false;
+        mayHaveNewSettings = false;
     }
 }

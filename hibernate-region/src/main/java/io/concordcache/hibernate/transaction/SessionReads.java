@@ -89,6 +89,10 @@ public final class SessionReads {
         loads = 0;
     }
 
+    public void forgetMisses() {
+        regions.clear();
+    }
+
     public @Nullable Integer collectionCost(Bytes key) {
         return collectionCosts == null ? null : collectionCosts.get(key);
     }

@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.Jta;
+import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.stress.Database;
 import jakarta.transaction.TransactionManager;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.util.Map;
+import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.junit.jupiter.api.Test;
@@ -105,5 +109,44 @@ class PostgresqlIsolationTest extends ServerIsolationContract {
         manager.commit();
 
         assertThat(other.getCache().contains(Note.class, 1L)).isTrue();
+    }
+
+    @Test
+    void aTenantThatJdbcSelectsGetsNoOtherTenantsHit() {
+        String database = createDatabase();
+        DatabaseServer.execute(
+                database,
+                "create schema tenant",
+                "create table tenant.Note as select 1::bigint id, 0 as version, 'own' as text");
+        open(database, Map.of());
+        warm(node);
+        assertThat(selects(session -> session.find(Note.class, 1L))).isZero();
+
+        node.inTransaction(session -> {
+            jdbc(session, "set local search_path = tenant");
+            assertThat(session.find(Note.class, 1L).text).isEqualTo("own");
+        });
+        assertThat(text(node)).isEqualTo("old");
+    }
+
+    @Test
+    void aReferenceThatTheReplicaLacksIsLoadedFromThePrimary() throws Exception {
+        openWarm(Map.of());
+        try (var replica = ((PostgresqlServer) server).startReplica()) {
+            replica.pause();
+            node.inTransaction(session -> {
+                Customer customer = new Customer();
+                customer.id = 2;
+                session.persist(customer);
+                session.find(Account.class, 1L).customer = customer;
+            });
+            node.getCache().evict(Customer.class, 2L);
+
+            try (Connection connection = DriverManager.getConnection(replica.url(url));
+                    Session session = node.withOptions().connection(connection).openSession()) {
+                assertThat(Hibernate.unproxy(session.find(Account.class, 1L).customer, Customer.class).id)
+                        .isEqualTo(2);
+            }
+        }
     }
 }

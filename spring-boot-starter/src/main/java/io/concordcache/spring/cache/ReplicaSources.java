@@ -79,10 +79,9 @@ final class ReplicaSources {
         if (detector == null) {
             return unrelatedServers.reportsReplica(connection);
         }
-        return TransactionSynchronizationManager.isActualTransactionActive()
-                        && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
-                ? detector.isReplica(connection)
-                : detector.isReplicaWhenReadOnly(connection);
+        boolean mayWrite = TransactionSynchronizationManager.isActualTransactionActive()
+                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+        return mayWrite ? detector.isReplica(connection) : detector.isReplicaWhenReadOnly(connection);
     }
 
     private @Nullable ReplicaDetector detectorOf(DataSource source) {
