@@ -101,7 +101,7 @@ class HealingTest extends BankFixture {
 
         node.inTransaction(session -> (isNative
                         ? session.createNativeQuery("select * from Note", Note.class)
-                        : session.createQuery("from Note", Note.class))
+                        : session.createSelectionQuery("from Note", Note.class))
                 .getResultList());
 
         assertThat(List.of(text(node), text(other))).containsOnly("new");
@@ -163,8 +163,8 @@ class HealingTest extends BankFixture {
                 "update Account set balance = 100");
         await().pollDelay(Duration.ZERO).until(() -> {
             other.inTransaction(session -> Stream.of("Customer", "Note", "Account")
-                    .forEach(name ->
-                            session.createQuery("from " + name, Object.class).getResultList()));
+                    .forEach(name -> session.createSelectionQuery("from " + name, Object.class)
+                            .getResultList()));
             return other.fromTransaction(session -> balance(session, 1)) == 100;
         });
         sql("update Customer set version = 1, name = 'Eve'", OUTSIDE_CHANGE);

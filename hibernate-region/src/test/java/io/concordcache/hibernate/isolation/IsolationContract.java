@@ -25,7 +25,7 @@ abstract class IsolationContract extends BankFixture {
     }
 
     private static void fixSnapshot(Session session) {
-        session.createQuery("select count(*) from Address", Long.class).getSingleResult();
+        session.createSelectionQuery("select count(*) from Address", Long.class).getSingleResult();
     }
 
     int snapshotLevel() {
