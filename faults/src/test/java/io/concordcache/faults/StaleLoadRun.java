@@ -46,7 +46,7 @@ final class StaleLoadRun implements AutoCloseable {
     private final Set<String> sessionsWithApplication = new HashSet<>();
     private int faults;
 
-    /** @param databaseDirectory empty, and within reach of the user {@code postgres} */
+    /** @param databaseDirectory empty, and within reach of the user {@code nobody} */
     StaleLoadRun(Path output, Path databaseDirectory, long seed) throws IOException {
         Commands.check();
         if (!PostgreSql.isInstalled()) {

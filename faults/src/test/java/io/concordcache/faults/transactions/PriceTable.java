@@ -26,7 +26,7 @@ final class PriceTable implements AutoCloseable {
     private final Connection connection;
     private int rows;
 
-    /** @param directory empty, and within reach of the user {@code postgres} */
+    /** @param directory empty, and within reach of the user {@code nobody} */
     PriceTable(Path directory, Path log) throws IOException, SQLException {
         assertThat(PostgreSql.isInstalled())
                 .as("this test needs PostgreSQL (Debian: apt-get install postgresql)")

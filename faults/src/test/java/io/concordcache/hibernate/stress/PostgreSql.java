@@ -11,7 +11,7 @@ public final class PostgreSql {
         return Database.POSTGRESQL.isInstalled();
     }
 
-    /** The command of a server that ends with its input. The user {@code postgres} must be able to reach the directory. */
+    /** The command of a server that ends with its input. The user {@code nobody} must be able to reach the directory. */
     public static List<String> command(String address, Path directory) {
         return Database.POSTGRESQL.command(address, directory);
     }

@@ -37,11 +37,11 @@ public enum Database {
             $programs/pg_basebackup -D data -h $address -U stress --write-recovery-conf --checkpoint=fast --no-sync
             """;
 
-    /** An input line names a signal that stops the server, which then starts again. */
+    /** An input line names a signal that stops the server, which then starts again. {@code PGPORT} overrides the port. */
     private static final String RUN_POSTGRESQL = """
             trap 'kill -s INT $!; wait' EXIT
             while :; do
-                $programs/postgres -D data -h $address -p $port -c unix_socket_directories= -c fsync=off \\
+                $programs/postgres -D data -h $address -p ${PGPORT:-$port} -c unix_socket_directories= -c fsync=off \\
                     -c lock_timeout=5s -c deadlock_timeout=200ms -c client_connection_check_interval=1s \\
                     -c wal_keep_size=1GB -c hot_standby_feedback=on &
                 echo up
