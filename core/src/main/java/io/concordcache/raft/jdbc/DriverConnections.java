@@ -51,15 +51,23 @@ public final class DriverConnections {
 
     /** Returns whether PostgreSQL will answer a commit with a rollback, which its driver reports as a success. Sends nothing, and never throws. */
     public static boolean isAborted(Connection connection) {
+        return "FAILED".equals(transactionState(connection));
+    }
+
+    /** Returns whether {@link #isAborted} can tell, which needs PostgreSQL's own driver. */
+    public static boolean reportsAborts(Connection connection) {
+        return transactionState(connection) != null;
+    }
+
+    private static @Nullable String transactionState(Connection connection) {
         Connection driver = of(connection);
         try {
             return driver.getClass().getName().contains("postgresql")
-                    && String.valueOf(driver.getClass()
-                                    .getMethod("getTransactionState")
-                                    .invoke(driver))
-                            .equals("FAILED");
+                    ? String.valueOf(
+                            driver.getClass().getMethod("getTransactionState").invoke(driver))
+                    : null;
         } catch (ReflectiveOperationException e) {
-            return false;
+            return null;
         }
     }
 

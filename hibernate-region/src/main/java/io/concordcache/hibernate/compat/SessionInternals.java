@@ -32,15 +32,11 @@ public final class SessionInternals {
 
     /** After a failed statement, PostgreSQL answers a commit with a rollback, and its driver reports success. */
     public static boolean isAborted(Connection connection) throws SQLException {
-        try {
-            Connection driver = DriverConnections.of(connection);
-            return String.valueOf(
-                            driver.getClass().getMethod("getTransactionState").invoke(driver))
-                    .equals("FAILED");
-        } catch (ReflectiveOperationException poolHidesTheDriver) {
-            try (Statement statement = connection.createStatement()) {
-                return !statement.execute("select 1");
-            }
+        if (DriverConnections.reportsAborts(connection)) {
+            return DriverConnections.isAborted(connection);
+        }
+        try (Statement statement = connection.createStatement()) {
+            return !statement.execute("select 1");
         }
     }
 
