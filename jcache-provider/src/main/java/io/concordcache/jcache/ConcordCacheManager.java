@@ -11,6 +11,7 @@ import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.config.ManagerUri;
 import io.concordcache.raft.config.SettingsHolder;
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
@@ -252,7 +253,8 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
      * <p>Changes to the bounds and expiry in this node's configuration and settings are applied to an existing cache,
      * for all its users. Defaults and patterns do not replace what others have set for this cache.
      *
-     * @throws CacheException if this manager already has a cache of this name open, unless it found it through {@link #getCacheNames}; if the existing cache has different
+     * @throws CacheException if this manager already has a cache of this name open, unless it listed the cache before opening it;
+     *     if the existing cache has different
      *     types; or if a factory of the configuration fails, in which case its exception is the cause and nothing was
      *     created
      * @throws UnsupportedOperationException if the configuration requests store-by-reference
@@ -481,14 +483,20 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     }
 
     /**
-     * Returns the names of the open and the declared caches, and of those in the store that {@link #getCache} can open, unless they
-     * need a loader or writer. As JSR-107 requires, a cache that was closed here is left out. Blocks; omits the store's caches if it does not respond.
+     * Returns the names of this manager's open and declared caches. As JSR-107 requires, a cache that was closed here is left out.
+     *
+     * <p>Blocks only with the setting {@code caches.NAME.discoverable}. That adds the matching caches that {@link #getCache} can open,
+     * unless they need a loader or writer, or the store does not respond.
+     *
+     * @see #clusterCacheNames()
      */
     @Override
     public Iterable<String> getCacheNames() {
-        Set<String> names = listedNames();
-        names.stream().filter(name -> !openedIds.containsKey(name)).forEach(discovered::add);
-        return Collections.unmodifiableSet(names);
+        Set<String> names = ownNames();
+        if (settings.hasDiscoverableCaches()) {
+            openableNames().stream().filter(settings::isDiscoverable).forEach(names::add);
+        }
+        return markDiscovered(names);
     }
 
     /** Returns the names of the caches that are open in this manager. Does not block. */
@@ -497,11 +505,38 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         return Set.copyOf(caches.keySet());
     }
 
-    private Set<String> listedNames() {
+    /**
+     * Returns the sorted names of the caches in the cluster or single node, including those of other applications. Omits Hibernate's
+     * regions and the default caches of sessions and feature flags. {@link #getCache} may fail for a listed cache, for example if its
+     * types are not on the class path. Blocks.
+     *
+     * @throws CacheException if the store does not respond
+     * @throws IllegalStateException if this manager is closed
+     */
+    public Set<String> clusterCacheNames() {
+        Set<String> names = translatingFailures("*", () -> store().caches()).stream()
+                .map(info -> info.definition().name())
+                .filter(name -> !CacheDefinition.isRegion(name) && !CacheDefinition.isReserved(name))
+                .collect(Collectors.toCollection(TreeSet::new));
+        return markDiscovered(names);
+    }
+
+    private Set<String> markDiscovered(Set<String> listed) {
+        listed.stream().filter(name -> !openedIds.containsKey(name)).forEach(discovered::add);
+        return Collections.unmodifiableSet(listed);
+    }
+
+    private Set<String> ownNames() {
         Set<String> names = new TreeSet<>(openCacheNames());
         settings.declaredCaches().stream()
                 .filter(name -> !openedIds.containsKey(name))
                 .forEach(names::add);
+        return names;
+    }
+
+    /** Returns the store's caches that were never open here and need no {@code createCache}; none if the store does not respond. */
+    private Set<String> openableNames() {
+        Set<String> names = new TreeSet<>();
         try {
             for (CacheInfo info : store().caches()) {
                 String name = info.definition().name();
@@ -536,7 +571,8 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private CacheComponents<?, ?> existing(String cacheName) {
         checkOpen();
         Objects.requireNonNull(cacheName, "the cache name is null");
-        if (!caches.containsKey(cacheName) && listedNames().contains(cacheName)) {
+        if (!caches.containsKey(cacheName)
+                && (ownNames().contains(cacheName) || openableNames().contains(cacheName))) {
             var unused = getCache(cacheName);
         }
         CacheComponents<?, ?> cache = caches.get(cacheName);

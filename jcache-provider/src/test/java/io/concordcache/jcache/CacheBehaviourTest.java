@@ -316,7 +316,7 @@ class CacheBehaviourTest extends JCacheFixture {
         Cache<String, Integer> cache = create(types());
         cache.put("k", 1);
         CacheManager other = managerOfOtherLoader();
-        assertThat(other.getCacheNames()).contains(name);
+        assertThat(other.getCacheNames()).isEmpty();
         Cache<String, Integer> same = other.getCache(name, String.class, Integer.class);
         assertThat(same.get("k")).isEqualTo(1);
         assertThatThrownBy(() -> other.getCache(name, String.class, String.class))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordcache.raft.config.SettingsLoader;
 import java.io.IOException;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /** The caches that a manager knows without having created them. */
 class ListedCachesTest {
+    private static final String DISCOVER_ALL = "caches.default.discoverable=true";
+
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
 
     @AfterEach
@@ -25,6 +28,17 @@ class ListedCachesTest {
 
     private CacheManager open(String settings) {
         return provider.getCacheManager(URI.create("concord:local?" + settings), null);
+    }
+
+    private CacheManager secondManagerOf(CacheManager first) {
+        return provider.getCacheManager(
+                first.getURI(), new ClassLoader(getClass().getClassLoader()) {});
+    }
+
+    private static MutableConfiguration<String, Integer> readThrough() {
+        return new MutableConfiguration<String, Integer>()
+                .setReadThrough(true)
+                .setCacheLoaderFactory(new SingletonFactory<>(new RolesFixture.Database()));
     }
 
     @Test
@@ -45,18 +59,15 @@ class ListedCachesTest {
     }
 
     @Test
-    void nodesListEachOthersCachesWhileTheStoreResponds() throws IOException {
+    void discoverableCachesAreListedWhileTheStoreResponds() throws IOException {
         String address = RolesFixture.freeAddresses().get(0);
-        CacheManager member = open("members=" + address);
-        CacheManager client = open("servers=" + address + "&operation-timeout=2s&caches.carts.max-entries=5");
+        CacheManager member = open(DISCOVER_ALL + "&members=" + address);
+        CacheManager client =
+                open(DISCOVER_ALL + "&servers=" + address + "&operation-timeout=2s&caches.carts.max-entries=5");
         assertThat(client.getCache("carts")).isNull();
         client.createCache("carts", new MutableConfiguration<>());
         member.createCache("orders", new MutableConfiguration<>());
-        member.createCache(
-                "loaded",
-                new MutableConfiguration<String, Integer>()
-                        .setReadThrough(true)
-                        .setCacheLoaderFactory(new SingletonFactory<>(new RolesFixture.Database())));
+        member.createCache("loaded", readThrough());
         assertThat(client.getCacheNames()).containsExactly("carts", "orders");
         assertThat(member.getCacheNames()).containsExactly("carts", "loaded", "orders");
 
@@ -66,6 +77,51 @@ class ListedCachesTest {
 
         member.close();
         assertThat(client.getCacheNames()).containsExactly("carts");
+        assertThatThrownBy(client.unwrap(ConcordCacheManager.class)::clusterCacheNames)
+                .isInstanceOf(CacheUnavailableException.class);
+    }
+
+    @Test
+    void aManagerOfASingleNodeListsOnlyItsOwnCaches() {
+        CacheManager first = open("cluster.name=listed");
+        assertListsOnlyItsOwnCaches(secondManagerOf(first), first);
+    }
+
+    @Test
+    void aClientListsOnlyItsOwnCaches() throws IOException {
+        String address = RolesFixture.freeAddresses().get(0);
+        CacheManager member = open("members=" + address);
+        assertListsOnlyItsOwnCaches(open("servers=" + address), member);
+    }
+
+    private static void assertListsOnlyItsOwnCaches(CacheManager manager, CacheManager other) {
+        Cache<String, Integer> orders = other.createCache("orders", new MutableConfiguration<>());
+        orders.put("anna", 1);
+        other.createCache("carts", new MutableConfiguration<>());
+        other.createCache("flags", new MutableConfiguration<>());
+        other.createCache("loaded", readThrough());
+
+        assertThat(manager.getCacheNames()).as("so a program calls createCache").isEmpty();
+        Cache<String, Integer> carts = manager.createCache("carts", readThrough());
+        assertThat(carts.get("k")).isEqualTo(1);
+        assertThat(manager.unwrap(ConcordCacheManager.class).clusterCacheNames())
+                .containsExactly("carts", "loaded", "orders");
+
+        manager.getCacheNames().forEach(name -> manager.getCache(name).clear());
+        assertThat(carts.containsKey("k")).isFalse();
+        assertThat(orders.get("anna")).isEqualTo(1);
+
+        manager.enableStatistics("orders", true);
+        assertThat(manager.getCacheNames()).containsExactly("carts", "orders");
+    }
+
+    @Test
+    void aPatternSelectsTheDiscoverableCaches() {
+        CacheManager first = open("caches.shop-*.discoverable=true&caches.shop-audit.discoverable=false");
+        for (String name : List.of("shop-carts", "shop-audit", "reports")) {
+            first.createCache(name, new MutableConfiguration<>());
+        }
+        assertThat(secondManagerOf(first).getCacheNames()).containsExactly("shop-carts");
     }
 
     @Test
@@ -87,10 +143,9 @@ class ListedCachesTest {
     void createCacheSucceedsAfterAFrameworkHasOpenedAllListedCaches() {
         MutableConfiguration<String, Integer> configuration =
                 new MutableConfiguration<String, Integer>().setStatisticsEnabled(true);
-        CacheManager first = open("cluster.name=listed");
+        CacheManager first = open(DISCOVER_ALL);
         first.createCache("carts", new MutableConfiguration<>());
-        CacheManager second = provider.getCacheManager(
-                first.getURI(), new ClassLoader(getClass().getClassLoader()) {});
+        CacheManager second = secondManagerOf(first);
         Cache<String, Integer> listed =
                 second.getCache(second.getCacheNames().iterator().next());
 

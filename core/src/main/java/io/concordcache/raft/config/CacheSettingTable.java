@@ -59,6 +59,15 @@ final class CacheSettingTable {
                             + " have a setting under their own name.")
             .onlyFor(APPLICATIONS);
 
+    static final Setting<Boolean> DISCOVERABLE = Setting.of(
+                    "discoverable",
+                    SettingType.bool(),
+                    false,
+                    "Whether `getCacheNames` also lists the cache if only others have opened it. The call then blocks."
+                            + " With `caches.default`, a loop that clears all listed caches also clears those of other"
+                            + " applications.")
+            .onlyFor(APPLICATIONS);
+
     static final Setting<Duration> REFRESH_AFTER = Setting.of(
                     "refresh-after",
                     SettingType.duration(Duration.ofMillis(1), Duration.ofDays(3650))

@@ -91,8 +91,22 @@ public record ConcordSettings(
     }
 
     boolean isDeclared(String cacheName) {
-        return matchingLayers(cacheName)
-                .map(layer -> SettingTable.cacheKey(layer.pattern(), CacheSettingTable.DECLARED))
+        return isEnabled(CacheSettingTable.DECLARED, matchingLayers(cacheName));
+    }
+
+    /** Returns whether a cache manager lists this cache without having opened it. */
+    public boolean isDiscoverable(String cacheName) {
+        return isEnabled(CacheSettingTable.DISCOVERABLE, matchingLayers(cacheName));
+    }
+
+    /** Returns whether any name or pattern is {@code discoverable}. */
+    public boolean hasDiscoverableCaches() {
+        return caches.stream().anyMatch(layer -> isEnabled(CacheSettingTable.DISCOVERABLE, Stream.of(layer)));
+    }
+
+    /** Returns the value in the first layer that sets it. */
+    private boolean isEnabled(Setting<Boolean> setting, Stream<CacheSettingsLayer> layers) {
+        return layers.map(layer -> SettingTable.cacheKey(layer.pattern(), setting))
                 .flatMap(key -> effective.stream().filter(each -> each.key().equals(key)))
                 .limit(1)
                 .anyMatch(each -> Boolean.parseBoolean(each.shown()));

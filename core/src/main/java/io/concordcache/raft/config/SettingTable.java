@@ -77,6 +77,7 @@ final class SettingTable {
             CacheSettingTable.TIME_TO_LIVE,
             CacheSettingTable.PARTITIONED,
             CacheSettingTable.DECLARED,
+            CacheSettingTable.DISCOVERABLE,
             CacheSettingTable.REFRESH_AFTER,
             CacheSettingTable.STATISTICS,
             CacheSettingTable.MANAGEMENT,

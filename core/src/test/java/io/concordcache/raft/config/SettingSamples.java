@@ -95,6 +95,7 @@ final class SettingSamples {
         add("time-to-live", "1h");
         add("refresh-after", "1m");
         add("declared", "true");
+        add("discoverable", "true");
         add("partitioned", "true");
         add("statistics", "true");
         add("management", "true");

@@ -202,6 +202,7 @@ class SettingsLoaderTest extends LoaderFixture {
         values.putAll(Map.of("feature-level", "2", "caches.default.refresh-after", "15s"));
         values.put("serialization.filter", "strict");
         values.put("caches.default.declared", "true");
+        values.put("caches.default.discoverable", "true");
         values.put("caches.default.partitioned", "true");
         values.put("serialization.single-node", "reject");
         values.put("serialization.max-depth", "200");
@@ -395,7 +396,7 @@ class SettingsLoaderTest extends LoaderFixture {
                         "caches.default.max-entries = 10000  (default)",
                         "caches.default.statistics = not set  (default)",
                         "caches.users.max-entries = unlimited  (" + path + ":4)")
-                .hasSize(65);
+                .hasSize(66);
     }
 
     @Test
