@@ -950,7 +950,7 @@
                 <configuration>
                   <classesDirectory>${project.build.directory}/${project.build.finalName}.jar</classesDirectory>
                   <testClassesDirectory>${compatibility.tests}/${project.artifactId}</testClassesDirectory>
-                  <excludesFile>${maven.multiModuleProjectDirectory}/tests/compatibility/excluded</excludesFile>
+                  <excludesFile>${maven.multiModuleProjectDirectory}/tests/compatibility/target/excluded</excludesFile>
                   <reportsDirectory>${maven.multiModuleProjectDirectory}/tests/compatibility/target/${project.artifactId}</reportsDirectory>
                   <!-- many tests wait for elections and timeouts -->
                   <forkCount>2</forkCount>

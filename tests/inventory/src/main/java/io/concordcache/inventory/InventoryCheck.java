@@ -62,9 +62,11 @@ public final class InventoryCheck {
                     .map(Map.Entry::getKey)
                     .forEach(tests::add);
         }
-        // The previous release's tests have the same names as those of this release.
+        // The tests of earlier releases have the same names. The long tier keeps copies of their reports under each
+        // step.
         Set<TestId> executed = TestReports.executed(reports).stream()
-                .filter(execution -> !execution.report().startsWith(root.resolve(CompatibilityCheck.REPORTS)))
+                .filter(execution ->
+                        !execution.report().toUri().getPath().contains("/" + CompatibilityCheck.REPORTS + "/"))
                 .map(TestReports.Execution::test)
                 .collect(Collectors.toSet());
         tests.stream()

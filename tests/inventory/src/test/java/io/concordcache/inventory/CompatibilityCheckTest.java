@@ -2,6 +2,7 @@ package io.concordcache.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.inventory.CompatibilityCheck.Scope;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CompatibilityCheckTest {
+    private static final String RELEASE = "0.3.0";
+    private static final String DIFFERENCES = CompatibilityCheck.differencesFile(RELEASE);
+    private static final String MINIMUM = CompatibilityCheck.minimumFile(RELEASE);
     private static final String GET_PASSED = testCase("get", "");
     private static final String PUT_FAILED = testCase("put", "<failure/>");
 
@@ -19,8 +23,8 @@ class CompatibilityCheckTest {
 
     @BeforeEach
     void listOneDifference() throws IOException {
-        write(CompatibilityCheck.DIFFERENCES, "# comment\n\nA put was lost\n  jcache.OldTest#put\n");
-        write(CompatibilityCheck.MINIMUM, "jcache 1\n");
+        write(DIFFERENCES, "# comment\n\nA put was lost\n  jcache.OldTest#put\n");
+        write(MINIMUM, "jcache 1\n");
         write(CompatibilityCheck.MANUAL, "| A put was lost | It is stored |\n");
     }
 
@@ -47,13 +51,13 @@ class CompatibilityCheckTest {
         String[] invocations = {testCase("put(int[])[1]", ""), testCase("put(int[])[2]", "<failure/>")};
         assertThat(problems(invocations)).containsExactly("listed, but passed: jcache.OldTest#put[1]");
 
-        write(CompatibilityCheck.DIFFERENCES, "A put was lost\n  jcache.OldTest#put[2]\n");
+        write(DIFFERENCES, "A put was lost\n  jcache.OldTest#put[2]\n");
         assertThat(problems(invocations)).isEmpty();
     }
 
     @Test
     void rejectsTooFewTests() throws IOException {
-        write(CompatibilityCheck.MINIMUM, "jcache 2\nspring 1\n");
+        write(MINIMUM, "jcache 2\nspring 1\n");
         assertThat(problems(GET_PASSED, PUT_FAILED))
                 .containsExactly(
                         "too few tests passed in jcache: 1 of at least 2",
@@ -66,14 +70,37 @@ class CompatibilityCheckTest {
         assertThat(problems(GET_PASSED, PUT_FAILED))
                 .containsExactly("not in a table of docs/upgrades.md: A put was lost");
 
-        write(CompatibilityCheck.DIFFERENCES, "  jcache.OldTest#put\n");
+        write(DIFFERENCES, "  jcache.OldTest#put\n");
         assertThat(problems(GET_PASSED, PUT_FAILED))
                 .containsExactly("listed without a wrong result: jcache.OldTest#put");
     }
 
+    @Test
+    void onlyASlowRunNeedsTheSlowTests() throws IOException {
+        write(DIFFERENCES, "A put was lost\n  slow jcache.OldTest#put\n");
+        write(MINIMUM, "jcache 1\nslow jcache 2\n");
+        assertThat(problems(GET_PASSED)).isEmpty();
+        assertThat(problems(Scope.SLOW, GET_PASSED))
+                .containsExactly(
+                        "listed, but did not run: jcache.OldTest#put",
+                        "too few tests passed in jcache: 1 of at least 2");
+    }
+
+    @Test
+    void aSelectionChecksTheTestsThatRan() throws IOException {
+        assertThat(problems(Scope.SELECTED, GET_PASSED)).isEmpty();
+        assertThat(problems(Scope.SELECTED, testCase("get", "<failure/>")))
+                .containsExactly("failed: jcache.OldTest#get");
+        assertThat(problems(Scope.SELECTED)).containsExactly("no test ran");
+    }
+
     private List<String> problems(String... testCases) throws IOException {
+        return problems(Scope.GATE, testCases);
+    }
+
+    private List<String> problems(Scope scope, String... testCases) throws IOException {
         write("TEST-old.xml", "<testsuite>" + String.join("", testCases) + "</testsuite>");
-        return CompatibilityCheck.problems(root, TestReports.executed(root));
+        return CompatibilityCheck.problems(root, RELEASE, scope, TestReports.executed(root));
     }
 
     private static String testCase(String name, String result) {

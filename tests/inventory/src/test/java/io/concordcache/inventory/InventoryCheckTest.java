@@ -85,7 +85,7 @@ class InventoryCheckTest {
     void aReportOfThePreviousReleaseDoesNotCount() throws IOException {
         compile("core", "class ATest { @Test void a() {} }");
         report("ATest", "<testcase classname='ATest' name='a'/>");
-        Path previous = Files.createDirectories(root.resolve(CompatibilityCheck.REPORTS));
+        Path previous = Files.createDirectories(root.resolve("step/reports").resolve(CompatibilityCheck.REPORTS));
         Files.move(root.resolve("TEST-ATest.xml"), previous.resolve("TEST-ATest.xml"));
 
         assertThat(missing(Tier.DEFAULT)).containsExactly("ATest#a");
