@@ -157,7 +157,11 @@ public final class AnnotatedCall {
 
     private CacheTransaction ownTransaction() {
         if (own == null) {
-            own = new CacheTransaction(Objects.requireNonNull(began), Duration.ZERO, CacheTransaction.Mode.COMMITTED);
+            own = new CacheTransaction(
+                    Objects.requireNonNull(began),
+                    Duration.ZERO,
+                    CacheTransaction.Mode.COMMITTED,
+                    PersistenceContexts.UNKNOWN);
         }
         return own;
     }

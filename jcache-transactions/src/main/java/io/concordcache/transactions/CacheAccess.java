@@ -37,7 +37,7 @@ public interface CacheAccess {
 
     /** A value as it was at one time. */
     interface Snapshot {
-        /** Returns the value for a hit, while it is unchanged; null if it cannot be restored. */
+        /** Returns the value in this state; null if it cannot be restored. */
         @Nullable
         Object restore();
 

@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /** One transaction's removals from one open cache, and the values that wait for its commit. Keys are {@link CacheAccess#id}s. Not thread-safe. */
@@ -24,23 +26,31 @@ final class CacheChanges {
 
     private record Removal(@Nullable Object key, Eviction kind, long sequence) {}
 
-    private sealed interface Value {}
+    private sealed interface Value {
+        default @Nullable PendingValue value() {
+            return null;
+        }
+    }
 
     /** An annotation's put, which is stored unless somebody else has changed the key after the timestamp. */
-    private record GuardedPut(Object value, long stamp) implements Value {}
+    private record GuardedPut(@Override PendingValue value, long stamp) implements Value {}
 
-    /** A direct put that is stored at the commit in any case. */
-    private record DeferredPut(Object key, Object value, long sequence) implements Value {}
+    /** A direct put that is stored at the commit in any case. It has no pending value if it was not storable at the call. */
+    private record DeferredPut(
+            Object key, Object original, @Override @Nullable PendingValue value, long sequence) implements Value {
+        Object toStore() {
+            return Objects.requireNonNullElse(value == null ? null : value.toStore(), original);
+        }
+    }
 
     /** A direct put that is in the cache. */
     private record StoredPut() implements Value {}
 
     private record Loaded(
-            Object value,
-            CacheAccess.Snapshot snapshot,
+            @Override PendingValue value,
             long stamp,
             BooleanSupplier isCurrent,
-            BooleanSupplier store,
+            Predicate<Object> store,
             long loadedNanos,
             long ttlMillis)
             implements Value {
@@ -48,14 +58,16 @@ final class CacheChanges {
             return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - loadedNanos);
         }
 
-        /** An object that the caller or the flush has changed may differ from the database. The TTL starts again when it is stored. */
-        boolean isPublishable() {
-            return ageMillis() <= ttlMillis / 4 && snapshot.isUnchanged();
+        /** The TTL starts again when it is stored. */
+        @Nullable
+        Object toStore() {
+            return ageMillis() <= ttlMillis / 4 ? value.toStore() : null;
         }
     }
 
     private final CacheTarget target;
     private final CacheAccess access;
+    private final PersistenceContexts contexts;
     private final CacheAccess.Update update;
     private final Map<Object, Removal> removals = new LinkedHashMap<>();
     private final Map<Object, Value> values = new LinkedHashMap<>();
@@ -65,7 +77,8 @@ final class CacheChanges {
 
     private long loadedBytes;
 
-    CacheChanges(CacheTarget target, CacheAccess access, long began) {
+    CacheChanges(CacheTarget target, CacheAccess access, long began, PersistenceContexts contexts) {
+        this.contexts = contexts;
         this.target = target;
         this.access = access;
         this.update = access.beginUpdate(began);
@@ -85,18 +98,16 @@ final class CacheChanges {
         Value own = values.get(id);
         Object found = null;
         if (own instanceof GuardedPut put) {
-            found = put.value;
+            found = put.value.toRead();
         } else if (own instanceof DeferredPut put) {
-            found = put.value;
+            found = put.toStore();
         } else if (own instanceof Loaded loaded) {
-            found = loaded.ageMillis() < loaded.ttlMillis
-                            && loaded.snapshot.isUnchanged()
-                            && loaded.isCurrent.getAsBoolean()
-                    ? loaded.snapshot.restore()
+            found = loaded.ageMillis() < loaded.ttlMillis && loaded.isCurrent.getAsBoolean()
+                    ? loaded.value.toRead()
                     : null;
             if (found == null) {
                 values.remove(id);
-                loadedBytes -= loaded.snapshot.bytes() + LOAD_OVERHEAD_BYTES;
+                loadedBytes -= loaded.value.bytes() + LOAD_OVERHEAD_BYTES;
             }
         }
         if (found != null) {
@@ -129,7 +140,7 @@ final class CacheChanges {
         return existed || hadValue;
     }
 
-    void put(Object key, Object value, long stamp, long sequence) {
+    void put(Object key, Object value, PendingValue.Origin origin, long stamp, long sequence) {
         Object id = access.id(key);
         if (removalOf(id) == null || values.get(id) instanceof StoredPut) {
             var unused = remove(key, Eviction.ANY_TIME, sequence);
@@ -141,13 +152,18 @@ final class CacheChanges {
         if (access.writesThrough()) {
             access.callWriter(key, value); // it takes part in the transaction, and may store something else
         } else {
-            var unused = access.snapshot(value); // fails at the call if it cannot be stored
-            values.put(id, new GuardedPut(value, stamp));
+            values.put(id, new GuardedPut(new PendingValue(value, origin, access, contexts), stamp));
         }
     }
 
     void putAtCommit(Object key, Object value, long sequence) {
-        values.put(access.id(key), new DeferredPut(key, value, sequence));
+        PendingValue pending = null;
+        try {
+            pending = new PendingValue(value, PendingValue.Origin.DIRECT_PUT, access, contexts);
+        } catch (CacheException | ClassCastException e) {
+            // the put after the commit reports it
+        }
+        values.put(access.id(key), new DeferredPut(key, value, pending, sequence));
     }
 
     void recordStored(Object key) {
@@ -161,7 +177,7 @@ final class CacheChanges {
     }
 
     /** Keeps a loaded value until the commit, unless it may predate the transaction's own writes. Returns whether it did. */
-    boolean retain(GuardedLoad.Start load, Object value, BooleanSupplier store) {
+    boolean retain(GuardedLoad.Start load, Object value, Predicate<Object> store) {
         Removal removal = removalOf(load.id());
         Value own = values.get(load.id());
         boolean mayBeStale = removal != null
@@ -174,15 +190,14 @@ final class CacheChanges {
             // At the commit, it could overwrite any eviction since the load.
             loadedBytes += LOAD_OVERHEAD_BYTES;
             unguardedKeys.add(load.key());
-            return store.getAsBoolean();
+            return store.test(value);
         }
-        CacheAccess.Snapshot snapshot = access.snapshot(value);
-        loadedBytes += snapshot.bytes() + LOAD_OVERHEAD_BYTES;
+        PendingValue pending = new PendingValue(value, PendingValue.Origin.LOAD, access, contexts);
+        loadedBytes += pending.bytes() + LOAD_OVERHEAD_BYTES;
         values.put(
                 load.id(),
                 new Loaded(
-                        value,
-                        snapshot,
+                        pending,
                         load.sourceStamp(),
                         Objects.requireNonNullElseGet(
                                 load.isUnrefreshed(), () -> update.watch(load.id(), load.stamp())),
@@ -216,6 +231,10 @@ final class CacheChanges {
         return dropped;
     }
 
+    void beforeCommit() {
+        values.values().stream().map(Value::value).filter(Objects::nonNull).forEach(PendingValue::beforeCommit);
+    }
+
     void renew() {
         update.renew();
     }
@@ -246,14 +265,19 @@ final class CacheChanges {
     /** A load that follows the eviction of its key stays private: the flush may still have changed its row. */
     private void fill(Object id, Value own) {
         if (own instanceof GuardedPut put) {
-            update.fill(id, put.value, put.stamp);
+            fill(id, put.value.toStore(), put.stamp);
         } else if (own instanceof Loaded loaded
                 && removals.containsKey(ALL)
                 && !removals.containsKey(id)
                 && update.hasLock()
-                && !access.writesThrough()
-                && loaded.isPublishable()) {
-            update.fill(id, loaded.value, loaded.stamp);
+                && !access.writesThrough()) {
+            fill(id, loaded.toStore(), loaded.stamp);
+        }
+    }
+
+    private void fill(Object id, @Nullable Object value, long stamp) {
+        if (value != null) {
+            update.fill(id, value, stamp);
         }
     }
 
@@ -262,13 +286,14 @@ final class CacheChanges {
         values.forEach((id, own) -> {
             if (own instanceof DeferredPut put) {
                 try {
-                    var unused = target.put(put.key, put.value);
+                    var unused = target.put(put.key, put.toStore());
                 } catch (RuntimeException e) {
                     onFailure.accept(put.key, e);
                 }
             } else if (own instanceof Loaded loaded && removalOf(id) == null) {
                 optionally(() -> {
-                    var unused = loaded.isPublishable() && loaded.store.getAsBoolean();
+                    Object value = loaded.toStore();
+                    var unused = value != null && loaded.store.test(value);
                 });
             }
         });

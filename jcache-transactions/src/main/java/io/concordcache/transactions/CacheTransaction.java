@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.cache.Cache;
 import javax.cache.event.CacheEntryListenerException;
@@ -57,6 +58,7 @@ public final class CacheTransaction {
     private final ReadMark began;
     private final Duration snapshotAge;
     private final Mode mode;
+    private final PersistenceContexts contexts;
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<Cache<?, ?>, CacheChanges> caches = new LinkedHashMap<>();
 
@@ -71,7 +73,8 @@ public final class CacheTransaction {
     private volatile boolean isEmpty = true;
 
     /** @param snapshotAge how old the data of a load may be, if the transaction may have begun before the mark */
-    public CacheTransaction(ReadMark began, Duration snapshotAge, Mode mode) {
+    CacheTransaction(ReadMark began, Duration snapshotAge, Mode mode, PersistenceContexts contexts) {
+        this.contexts = contexts;
         this.began = began;
         this.snapshotAge = snapshotAge;
         this.mode = mode;
@@ -128,7 +131,8 @@ public final class CacheTransaction {
     private CacheChanges changesOf(CacheTarget target, CacheAccess access) {
         isEmpty = false;
         return caches.computeIfAbsent(
-                access.cache(), cache -> new CacheChanges(target, access, access.stamp(began, Duration.ZERO)));
+                access.cache(),
+                cache -> new CacheChanges(target, access, access.stamp(began, Duration.ZERO), contexts));
     }
 
     /** Returns what this transaction finds for a key; null if that is what the cache has. */
@@ -159,19 +163,24 @@ public final class CacheTransaction {
         }
     }
 
-    /** Removes now, and stores the object as it is after the commit, unless somebody else has changed the key since the transaction began. */
+    /** Removes now, and stores the {@linkplain PendingValue value} after the commit, unless somebody else has changed the key since the transaction began. */
     public void put(CacheTarget target, Object key, Object value) {
-        put(target, key, value, Duration.ZERO);
+        put(target, key, value, PendingValue.Origin.ANNOTATION_PUT, Duration.ZERO);
+    }
+
+    /** Like {@link #put}, but a later change of the value does not drop it. */
+    public void putDirect(CacheTarget target, Object key, Object value) {
+        put(target, key, value, PendingValue.Origin.DIRECT_PUT, Duration.ZERO);
     }
 
     /** Like {@link #put}, for a value that may only have been read. */
     public void reload(CacheTarget target, Object key, Object value) {
-        put(target, key, value, snapshotAge);
+        put(target, key, value, PendingValue.Origin.ANNOTATION_PUT, snapshotAge);
     }
 
-    private void put(CacheTarget target, Object key, Object value, Duration age) {
+    private void put(CacheTarget target, Object key, Object value, PendingValue.Origin origin, Duration age) {
         var unused = change(target, key, (changes, access) -> {
-            changes.put(key, value, access.stamp(began, age), sequence.get());
+            changes.put(key, value, origin, access.stamp(began, age), sequence.get());
             return true;
         });
     }
@@ -214,7 +223,7 @@ public final class CacheTransaction {
     private boolean change(CacheTarget target, @Nullable Object key, BiPredicate<CacheChanges, CacheAccess> change) {
         return locked(() -> {
             if (hasEnded()) {
-                CacheTransaction late = new CacheTransaction(began, snapshotAge, Mode.COMMITTED);
+                CacheTransaction late = new CacheTransaction(began, snapshotAge, Mode.COMMITTED, contexts);
                 try {
                     return late.change(target, key, change);
                 } finally {
@@ -248,13 +257,13 @@ public final class CacheTransaction {
     }
 
     /** Stores a loaded value now, at the commit, or never. Returns false if it is known not to be stored. */
-    boolean store(GuardedLoad.Start load, Object value, BooleanSupplier store) {
+    boolean store(GuardedLoad.Start load, Object value, Predicate<Object> store) {
         Boolean isRetained = this.<@Nullable Boolean>locked(() -> isPrivate()
                 ? (Boolean) (!hasEnded()
                         && !bypassed.contains(load.target().name())
                         && changesOf(load.target(), load.access()).retain(load, value, store))
                 : null);
-        return isRetained == null ? store.getAsBoolean() : isRetained;
+        return isRetained == null ? store.test(value) : isRetained;
     }
 
     void discardLoads(CacheTarget target, @Nullable Object key) {
@@ -267,6 +276,11 @@ public final class CacheTransaction {
     public void rollBackTo(long savepoint) {
         runLocked(() -> List.copyOf(caches.values())
                 .forEach(changes -> changes.rollBackTo(savepoint).forEach(key -> reserve(changes.target(), key))));
+    }
+
+    /** Asks which entities of its values are managed, while their persistence contexts are open. */
+    void inspectEntities() {
+        runLocked(() -> caches.values().forEach(CacheChanges::beforeCommit));
     }
 
     /** Makes sure that the locks are held during the commit, as far as the store is available. Never fails. */

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
@@ -146,10 +147,10 @@ public final class GuardedLoad {
     public boolean store(Object value) {
         long stamp = backdatedStamp();
         boolean isBackdated = stamp != sourceStamp;
-        BooleanSupplier store =
-                (isBackdated ? loadAt.apply(stamp) : load).prepare().apply(value);
+        CacheAccess.Load guarded = isBackdated ? loadAt.apply(stamp) : load;
+        Predicate<Object> store = state -> guarded.prepare().apply(state).getAsBoolean();
         return start == null
-                ? store.getAsBoolean()
+                ? store.test(value)
                 : start.transaction.store(isBackdated ? start.backdatedTo(stamp) : start, value, store);
     }
 

@@ -31,7 +31,7 @@ record StandardAccess(Cache<Object, Object> cache) implements CacheAccess {
 
             @Override
             public @Nullable Object restore() {
-                return value;
+                return isUnchanged() ? value : null;
             }
 
             @Override

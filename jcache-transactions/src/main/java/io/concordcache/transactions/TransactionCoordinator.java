@@ -16,6 +16,7 @@ public final class TransactionCoordinator {
     private record Frame(AnnotatedCall call, @Nullable Frame caller) {}
 
     private final Duration snapshotAge;
+    private final PersistenceContexts contexts;
     private final Set<CacheManager> managers = new CopyOnWriteArraySet<>();
 
     @SuppressWarnings("ThreadLocalUsage") // one for each application
@@ -23,7 +24,12 @@ public final class TransactionCoordinator {
 
     /** @param snapshotAge how old the data of a load may be, if its transaction may have begun unnoticed */
     public TransactionCoordinator(Duration snapshotAge) {
+        this(snapshotAge, PersistenceContexts.UNKNOWN);
+    }
+
+    public TransactionCoordinator(Duration snapshotAge, PersistenceContexts contexts) {
         this.snapshotAge = snapshotAge;
+        this.contexts = contexts;
     }
 
     /** Makes later transactions mark their start in the history of this manager. */
@@ -39,7 +45,7 @@ public final class TransactionCoordinator {
 
     /** Returns a transaction that no call observes. */
     public CacheTransaction create(CacheTransaction.Mode mode) {
-        return new CacheTransaction(mark(), snapshotAge, mode);
+        return new CacheTransaction(mark(), snapshotAge, mode, contexts);
     }
 
     /** Returns the state for a database transaction that has begun. The caller must complete it. */
@@ -55,6 +61,7 @@ public final class TransactionCoordinator {
 
     /** Locks all that the commit of a read-write transaction makes stale. Blocks, and never fails. */
     public void beforeCommit(CacheTransaction transaction, @Nullable String name) {
+        transaction.inspectEntities();
         forEachCall(call -> {
             try {
                 call.beforeCommit(transaction, name);

@@ -19,7 +19,7 @@ public enum StoreRole {
     LEVEL_2;
 
     /** Starts a store, and adds what stops it to the front of {@code opened}. The settings are a URI query. */
-    ConcordCacheManager start(String settings, Deque<AutoCloseable> opened) throws IOException {
+    public ConcordCacheManager start(String settings, Deque<AutoCloseable> opened) throws IOException {
         ConcordCachingProvider provider = new ConcordCachingProvider();
         String uri = switch (this) {
             case SINGLE_NODE -> "concord:local?durability=memory";

@@ -7,7 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.shard.ShardedCluster;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Version;
 import java.io.IOException;
+import java.io.Serializable;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -285,19 +288,82 @@ public abstract class TransactionRulesContract {
         assertThat(methods.getRefreshed(key, hitOnly)).isEqualTo("second");
     }
 
-    @Test
-    public void aPutStoresTheObjectAsItIsAtTheCommit() {
-        String put = newKey();
-        String loaded = newKey();
-        int[] version = {0};
-        methods.newTransaction(() -> {
-            methods.put(put, version, NOTHING);
-            methods.get(loaded, () -> version);
-            methods.atCommit(() -> version[0]++);
-        });
+    /** An entity whose persistence context is not visible. */
+    @Entity
+    public static class Row implements Serializable {
+        private static final long serialVersionUID = 1;
 
-        assertThat(read(put)).isEqualTo(new int[] {1});
-        assertThat(read(loaded, version)).isEqualTo(new int[] {1});
+        @Version
+        int version;
+
+        String text = "returned";
+
+        @Override
+        public String toString() {
+            return text + " " + version;
+        }
+    }
+
+    private String afterPut(Consumer<List<Row>> caller) {
+        String key = newKey();
+        List<Row> rows = new ArrayList<>(List.of(new Row()));
+        read(key, "old");
+        methods.newTransaction(() -> {
+            methods.put(key, rows, NOTHING);
+            caller.accept(rows);
+        });
+        return read(key).toString();
+    }
+
+    @Test
+    public void aPutStoresAnEntityAsItsFlushLeavesIt() {
+        assertThat(afterPut(rows -> rows.get(0).version++)).isEqualTo("[returned 1]");
+        assertThat(afterPut(rows -> {
+                    rows.get(0).text = "edited";
+                    methods.atCommit(() -> rows.get(0).version++);
+                }))
+                .isEqualTo("[edited 1]");
+    }
+
+    @Test
+    public void aPutThatItsCallerChangesLeavesNoValue() {
+        assertThat(afterPut(rows -> rows.get(0).text = "****")).isEqualTo(MISS);
+        assertThat(afterPut(rows -> {
+                    rows.add(new Row());
+                    methods.atCommit(() -> rows.get(0).version++);
+                }))
+                .isEqualTo(MISS);
+
+        String key = newKey();
+        String[] card = {"4711"};
+        methods.newTransaction(() -> {
+            methods.put(key, card, NOTHING);
+            card[0] = "****";
+            assertThat(methods.get(key, () -> "4711")).isEqualTo("4711");
+        });
+        assertThat(read(key)).isEqualTo(MISS);
+    }
+
+    @Test
+    public void aLoadIsCachedAsItsMethodReturnedIt() {
+        for (var reader : readers()) {
+            String key = newKey();
+            AtomicInteger runs = new AtomicInteger();
+            Runnable sorting = () -> {
+                List<?> names = (List<?>) reader.apply(key, () -> {
+                    runs.incrementAndGet();
+                    return new ArrayList<>(List.of("b", "a"));
+                });
+                assertThat(names).isEqualTo(List.of("b", "a"));
+                names.sort(null);
+            };
+            IntStream.range(0, 20)
+                    .forEach(i -> methods.newTransaction(() -> {
+                        sorting.run();
+                        sorting.run();
+                    }));
+            assertThat(runs).hasValue(1);
+        }
     }
 
     @Test
@@ -462,12 +528,14 @@ public abstract class TransactionRulesContract {
     @Test
     public void aTransactionSeesItsChangeOfALoadedEntity() {
         String key = newKey();
-        int[] managed = {1};
+        Row managed = new Row();
         methods.newTransaction(() -> {
-            ((int[]) methods.get(key, () -> managed))[0] = 2;
+            ((Row) methods.get(key, () -> managed)).text = "edited";
 
             assertThat(methods.get(key, () -> managed)).isSameAs(managed);
+            methods.atCommit(() -> managed.version++);
         });
+        assertThat(read(key, managed)).hasToString("edited 1");
     }
 
     @Test

@@ -3,10 +3,15 @@ package io.concordcache.spring;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.lang.invoke.VarHandle;
+import java.lang.reflect.Field;
+import org.springframework.beans.DirectFieldAccessor;
 
 /** The dependency rules of this module. */
 @AnalyzeClasses(packages = "io.concordcache.spring", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -16,8 +21,18 @@ class ArchitectureTest {
             slices().matching("io.concordcache.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule CACHES_AND_SESSIONS_ARE_INDEPENDENT =
-            slices().matching("io.concordcache.spring.(*)..").should().notDependOnEachOther();
+    static final ArchRule CACHES_AND_SESSIONS_ARE_INDEPENDENT = slices().matching("io.concordcache.spring.(*)..")
+            .should()
+            .notDependOnEachOther()
+            .ignoreDependency(DescribedPredicate.alwaysTrue(), JavaClass.Predicates.resideInAPackage("..compat"));
+
+    @ArchTest
+    static final ArchRule ONLY_COMPAT_READS_PRIVATE_FIELDS_OR_THE_STACK = noClasses()
+            .that()
+            .resideOutsideOfPackage("..compat")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(StackWalker.class, Field.class, VarHandle.class, DirectFieldAccessor.class);
 
     @ArchTest
     static final ArchRule THE_STORE_IS_USED_THROUGH_ITS_SPI = noClasses()

@@ -2,6 +2,8 @@ package io.concordcache.spring.cache;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.node.DetachedContext;
+import io.concordcache.spring.compat.Guard;
+import io.concordcache.spring.compat.GuardReport;
 import io.concordcache.transactions.OffloadExecutor;
 import java.time.Duration;
 import java.util.Map;
@@ -18,20 +20,22 @@ import org.springframework.cache.jcache.interceptor.DefaultJCacheOperationSource
 import org.springframework.cache.jcache.interceptor.JCacheInterceptor;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.env.Environment;
 
 /**
  * Replaces Spring's JCache manager and its cache interceptors with subclasses, after Spring Boot and the application
- * have configured them. The application's own subclasses are not replaced. Thread-safe.
+ * have configured them. The application's own subclasses are reported instead. Thread-safe.
  */
 public final class CachingPostProcessor
         implements BeanPostProcessor,
                 PriorityOrdered,
                 SmartInitializingSingleton,
-                ApplicationListener<ContextClosedEvent> {
+                ApplicationListener<ApplicationContextEvent> {
     /** Threads that wait for the store on behalf of event loops; further calls queue. */
     private static final int MAX_THREADS = 64;
 
@@ -39,6 +43,7 @@ public final class CachingPostProcessor
 
     private final ConfigurableBeanFactory beans;
     private final ErrorPolicy errors;
+    private final GuardReport guards = new GuardReport();
     private final TransactionTracker transactions;
     private final Map<String, SpringCacheManager> managers = new ConcurrentHashMap<>();
 
@@ -52,7 +57,7 @@ public final class CachingPostProcessor
     public CachingPostProcessor(ConfigurableBeanFactory beans, Environment environment) {
         this.beans = beans;
         this.errors = ErrorPolicy.of(environment);
-        this.transactions = new TransactionTracker(environment, () -> springHandler.get());
+        this.transactions = new TransactionTracker(environment, () -> springHandler.get(), guards);
         this.pool = new OffloadExecutor(MAX_THREADS, KEEP_ALIVE, task -> {
             Thread thread = DetachedContext.thread("concord-spring", task);
             thread.setContextClassLoader(beans.getBeanClassLoader()); // methods run on it after a miss
@@ -73,12 +78,15 @@ public final class CachingPostProcessor
         }
     }
 
-    /** Idle threads must not outlive an undeployed application. */
+    /** Receives the events of child contexts too, whose interceptors may use this context's caches. */
     @Override
-    public void onApplicationEvent(ContextClosedEvent event) {
-        if (event.getApplicationContext() instanceof ConfigurableApplicationContext context
-                && beans.equals(context.getBeanFactory())) {
-            pool.stopIdling();
+    public void onApplicationEvent(ApplicationContextEvent event) {
+        if (event.getApplicationContext() instanceof ConfigurableApplicationContext context) {
+            if (event instanceof ContextRefreshedEvent) {
+                guards.inspectAll(context.getBeanFactory());
+            } else if (event instanceof ContextClosedEvent && beans.equals(context.getBeanFactory())) {
+                pool.stopIdling(); // idle threads must not outlive an undeployed application
+            }
         }
     }
 
@@ -89,8 +97,19 @@ public final class CachingPostProcessor
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
+        Object used = Guard.canReplace(bean) ? guardOf(bean, name) : bean;
+        if (used instanceof CacheInterceptor interceptor) {
+            springHandler = interceptor::getErrorHandler;
+        } else if (used instanceof JCacheInterceptor interceptor) {
+            jcacheHandler = interceptor::getErrorHandler;
+        }
+        guards.inspect(used, name);
+        transactions.observe(used);
+        return used;
+    }
+
+    private Object guardOf(Object bean, String name) {
         if (bean instanceof JCacheCacheManager original
-                && bean.getClass() == JCacheCacheManager.class
                 && original.getCacheManager() instanceof ConcordCacheManager concord) {
             SpringCacheManager manager = new SpringCacheManager(
                     original, concord, beans.getBeanProvider(CacheSetup.class).getIfAvailable(), transactions, pool);
@@ -99,23 +118,11 @@ public final class CachingPostProcessor
             return manager;
         }
         if (bean instanceof CacheInterceptor original) {
-            CacheInterceptor interceptor = bean.getClass() == CacheInterceptor.class
-                    ? new GuardedCacheInterceptor(original, beans, errors, transactions)
-                    : original;
-            springHandler = interceptor::getErrorHandler;
-            return interceptor;
+            return new GuardedCacheInterceptor(original, beans, errors, transactions, guards);
         }
-        if (bean instanceof DefaultJCacheOperationSource original
-                && bean.getClass() == DefaultJCacheOperationSource.class) {
-            return new GuardedJCacheOperationSource(original, beans, errors.with(() -> jcacheHandler.get()));
+        if (bean instanceof DefaultJCacheOperationSource original) {
+            return new GuardedJCacheOperationSource(original, beans, errors.with(() -> jcacheHandler.get()), guards);
         }
-        if (bean instanceof JCacheInterceptor interceptor) {
-            jcacheHandler = interceptor::getErrorHandler;
-            return bean.getClass() == JCacheInterceptor.class
-                    ? new GuardedJCacheInterceptor(interceptor, transactions)
-                    : bean;
-        }
-        transactions.observe(bean);
-        return bean;
+        return bean instanceof JCacheInterceptor original ? new GuardedJCacheInterceptor(original, transactions) : bean;
     }
 }

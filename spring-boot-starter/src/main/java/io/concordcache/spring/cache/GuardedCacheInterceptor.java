@@ -1,6 +1,9 @@
 package io.concordcache.spring.cache;
 
 import io.concordcache.raft.log.Log;
+import io.concordcache.spring.compat.AnnotationPuts;
+import io.concordcache.spring.compat.Guard;
+import io.concordcache.spring.compat.GuardReport;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
@@ -27,17 +30,23 @@ import org.springframework.util.ObjectUtils;
 
 /** Spring's interceptor of cache annotations, which gives each an {@link InvocationCacheView}. Other caches are left alone. Thread-safe. */
 @SuppressWarnings("serial") // as its superclass, whose collaborators are not serializable either
-final class GuardedCacheInterceptor extends CacheInterceptor {
+final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
     private static final Logger LOG = Log.of(GuardedCacheInterceptor.class);
 
     private final ErrorPolicy errors;
     private final TransactionTracker transactions;
+    private final GuardReport guards;
     private final Set<Method> warned = ConcurrentHashMap.newKeySet();
 
     /** Takes the place of an interceptor that is not initialized yet. */
     GuardedCacheInterceptor(
-            CacheInterceptor original, BeanFactory beans, ErrorPolicy errors, TransactionTracker transactions) {
+            CacheInterceptor original,
+            BeanFactory beans,
+            ErrorPolicy errors,
+            TransactionTracker transactions,
+            GuardReport guards) {
         this.transactions = transactions;
+        this.guards = guards;
         configure(original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
         setCacheOperationSource(original.getCacheOperationSource());
         setBeanFactory(beans);
@@ -51,6 +60,10 @@ final class GuardedCacheInterceptor extends CacheInterceptor {
                 transactions, method, target, invocation, result -> dryRun(target, method, args, result));
         return invocation.complete(() -> scope.run(
                 () -> super.execute(() -> invocation.invoke(() -> scope.invoke(invoker)), target, method, args)));
+    }
+
+    GuardReport guards() {
+        return guards;
     }
 
     /** Returns the puts and evictions that follow a method. */
@@ -149,5 +162,15 @@ final class GuardedCacheInterceptor extends CacheInterceptor {
         return cache instanceof InvocationCacheView
                 ? cache.get(key, valueLoader)
                 : super.doGet(cache, key, valueLoader);
+    }
+
+    @Override
+    protected void doPut(Cache cache, Object key, @Nullable Object value) {
+        if (cache instanceof InvocationCacheView) {
+            super.doPut(cache, key, value);
+        } else {
+            guards.inspectUnguarded(cache);
+            AnnotationPuts.runMarked(() -> super.doPut(cache, key, value));
+        }
     }
 }

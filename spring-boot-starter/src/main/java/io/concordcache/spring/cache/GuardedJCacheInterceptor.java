@@ -1,5 +1,6 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.spring.compat.Guard;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -8,7 +9,7 @@ import org.springframework.cache.jcache.interceptor.JCacheInterceptor;
 
 /** Spring's interceptor of JSR-107 annotations, which gives each call an {@link InvocationScope}. Thread-safe. */
 @SuppressWarnings("serial") // as its superclass, whose collaborators are not serializable either
-final class GuardedJCacheInterceptor extends JCacheInterceptor {
+final class GuardedJCacheInterceptor extends JCacheInterceptor implements Guard {
     private final TransactionTracker transactions;
 
     /** Takes the place of an interceptor that is not initialized yet. */

@@ -1,7 +1,11 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.spring.compat.Guard;
+import io.concordcache.spring.compat.GuardReport;
 import java.util.Collection;
+import javax.cache.annotation.CacheMethodDetails;
 import javax.cache.annotation.CachePut;
+import javax.cache.annotation.CacheResolverFactory;
 import javax.cache.annotation.CacheResult;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -11,11 +15,13 @@ import org.springframework.cache.jcache.interceptor.DefaultJCacheOperationSource
 import org.springframework.cache.jcache.interceptor.JCacheOperation;
 
 /** Spring's reader of JSR-107 annotations, whose default resolvers give each an {@link InvocationCacheView}. Thread-safe. */
-final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource {
+final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource implements Guard {
     private final ErrorPolicy errors;
+    private final GuardReport guards;
 
     /** Takes the place of a source that has not been used yet. */
-    GuardedJCacheOperationSource(DefaultJCacheOperationSource original, BeanFactory beans, ErrorPolicy errors) {
+    GuardedJCacheOperationSource(
+            DefaultJCacheOperationSource original, BeanFactory beans, ErrorPolicy errors, GuardReport guards) {
         super(
                 original::getCacheManager,
                 original::getCacheResolver,
@@ -23,6 +29,7 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource {
                 original::getKeyGenerator);
         setBeanFactory(beans);
         this.errors = errors;
+        this.guards = guards;
     }
 
     @Override
@@ -33,6 +40,21 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource {
     @Override
     protected CacheResolver getDefaultExceptionCacheResolver() {
         return guarded(super.getDefaultExceptionCacheResolver());
+    }
+
+    @Override
+    protected CacheResolver getCacheResolver(@Nullable CacheResolverFactory factory, CacheMethodDetails<?> details) {
+        CacheResolver resolver = super.getCacheResolver(factory, details);
+        return resolver instanceof GuardedResolver ? resolver : context -> inspected(resolver.resolveCaches(context));
+    }
+
+    private Collection<? extends Cache> inspected(Collection<? extends Cache> caches) {
+        for (Cache cache : caches) {
+            if (!(cache instanceof InvocationCacheView)) {
+                guards.inspectUnguarded(cache);
+            }
+        }
+        return caches;
     }
 
     private interface GuardedResolver extends CacheResolver {}
@@ -59,7 +81,7 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource {
                             || operation.getCacheAnnotation() instanceof CachePut)) {
                 InvocationCacheView.declare(views, context, CachedTypes::ofJsr107);
             }
-            return views;
+            return inspected(views);
         };
     }
 }

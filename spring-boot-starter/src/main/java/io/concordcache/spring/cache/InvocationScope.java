@@ -1,5 +1,7 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.spring.compat.SpringCheck;
+import io.concordcache.spring.compat.TransactionNames;
 import io.concordcache.transactions.AnnotatedCall;
 import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.CacheTransaction;
@@ -15,14 +17,13 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
-import org.springframework.util.ClassUtils;
 
 /**
  * One call of an annotated method: decides which transaction its changes belong to, and whether it refreshes an entry. The changes of an
  * asynchronous result may come from other threads; these belong to that thread's transaction.
  */
 final class InvocationScope implements AnnotatedCall.Description {
-    /** Spring resolves all caches of a call on its thread, before any method runs. */
+    /** Spring resolves all caches of a call on its thread, before any method runs; {@link SpringCheck} verifies that. */
     private static final ThreadLocal<@Nullable InvocationScope> CURRENT = new ThreadLocal<>();
 
     /** What the method has returned to its transaction. */
@@ -30,6 +31,7 @@ final class InvocationScope implements AnnotatedCall.Description {
 
     private enum Phase {
         BEFORE_METHOD,
+        IN_METHOD,
         AFTER_METHOD,
         RETURNED
     }
@@ -76,6 +78,12 @@ final class InvocationScope implements AnnotatedCall.Description {
     static @Nullable InvocationScope ofJsr107() {
         InvocationScope scope = CURRENT.get();
         return scope != null && scope.writes == null ? scope : null;
+    }
+
+    /** Returns whether the thread is in Spring's code around a method with a JSR-107 annotation. Its {@code doPut} cannot be overridden. */
+    static boolean isHandlingJsr107() {
+        InvocationScope scope = ofJsr107();
+        return scope != null && scope.phase != Phase.IN_METHOD;
     }
 
     @Nullable
@@ -160,12 +168,13 @@ final class InvocationScope implements AnnotatedCall.Description {
         if (!isInCall()) {
             return invoker.invoke();
         }
-        phase = Phase.AFTER_METHOD;
+        phase = Phase.IN_METHOD;
         AnnotatedCall running = call();
         running.enter();
         try {
             return invoker.invoke();
         } finally {
+            phase = Phase.AFTER_METHOD;
             running.exit();
         }
     }
@@ -204,12 +213,9 @@ final class InvocationScope implements AnnotatedCall.Description {
         }
     }
 
-    /** Spring names a transaction after the class and method that began it. */
     @Override
     public boolean owns(@Nullable String transactionName) {
-        return mayOwnTransaction
-                && ClassUtils.getQualifiedMethodName(method, AopUtils.getTargetClass(target))
-                        .equals(transactionName);
+        return mayOwnTransaction && TransactionNames.isOf(method, AopUtils.getTargetClass(target), transactionName);
     }
 
     boolean isRolledBack() {

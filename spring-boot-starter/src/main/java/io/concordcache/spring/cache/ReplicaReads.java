@@ -1,6 +1,7 @@
 package io.concordcache.spring.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.concordcache.spring.compat.BoundConnection;
 import io.concordcache.transactions.SourceLag;
 import java.time.Duration;
 import java.util.Map;

@@ -2,6 +2,8 @@ package io.concordcache.spring.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.concordcache.raft.jdbc.ReplicaDetector;
+import io.concordcache.spring.compat.LazyConnections;
+import io.concordcache.spring.compat.ObservedRoutes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
@@ -11,7 +13,6 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -48,16 +49,11 @@ final class ReplicaSources {
         if (router != null) {
             routers.add(router);
         }
-        if (lazy != null && hasReadOnlyTarget(lazy)) {
+        if (lazy != null && LazyConnections.hasReadOnlyTarget(lazy)) {
             replicated.putIfAbsent(lazy, new ReplicaDetector());
         } else if (router != null && settings.isExplicit()) {
             replicated.putIfAbsent(router, new ReplicaDetector());
         }
-    }
-
-    private static boolean hasReadOnlyTarget(LazyConnectionDataSourceProxy lazy) {
-        DirectFieldAccessor fields = new DirectFieldAccessor(lazy);
-        return fields.isReadableProperty("readOnlyDataSource") && fields.getPropertyValue("readOnlyDataSource") != null;
     }
 
     /** Shows each detector its primary, which an instance that only reads would never use. Blocks. */

@@ -21,24 +21,33 @@ public final class ResultCapturePostProcessor implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof Advised proxy && !proxy.isFrozen()) {
+        if (bean instanceof Advised proxy) {
             for (Advisor advisor : proxy.getAdvisors()) {
                 if (advisor instanceof BeanFactoryCacheOperationSourceAdvisor
                         && advisor.getAdvice() instanceof GuardedCacheInterceptor interceptor) {
-                    proxy.addAdvisor(new DefaultPointcutAdvisor(
-                            new StaticMethodMatcherPointcut() {
-
-                                @Override
-                                public boolean matches(Method method, Class<?> targetClass) {
-                                    return !interceptor
-                                            .lateChanges(method, targetClass)
-                                            .isEmpty();
-                                }
-                            },
-                            CAPTURE));
+                    addCapture(proxy, name, interceptor);
                 }
             }
         }
         return bean;
+    }
+
+    private static void addCapture(Advised proxy, String name, GuardedCacheInterceptor interceptor) {
+        if (proxy.isFrozen()) {
+            interceptor
+                    .guards()
+                    .add(
+                            "The proxy of the bean '" + name
+                                    + "' is frozen, so Concord cannot lock a key from #result before the commit, and a crash can leave an old value. Do not freeze it, or take the keys from arguments");
+            return;
+        }
+        proxy.addAdvisor(new DefaultPointcutAdvisor(
+                new StaticMethodMatcherPointcut() {
+                    @Override
+                    public boolean matches(Method method, Class<?> targetClass) {
+                        return !interceptor.lateChanges(method, targetClass).isEmpty();
+                    }
+                },
+                CAPTURE));
     }
 }

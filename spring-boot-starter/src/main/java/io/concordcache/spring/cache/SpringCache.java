@@ -235,8 +235,12 @@ final class SpringCache extends JCacheCache {
     @Override
     public void put(Object key, @Nullable Object value) {
         CacheTransaction transaction = transaction();
-        if (transaction != null && transactions.isGuardedPut()) {
+        if (transaction != null && transactions.isAnnotationPut()) {
             putGuarded(key, value, transaction);
+            return;
+        }
+        if (transaction != null && transactions.guardsDirectPuts()) {
+            transaction.putDirect(target, key, beginPut(key, value, transaction));
             return;
         }
         hasDirectPuts = true;
@@ -280,8 +284,8 @@ final class SpringCache extends JCacheCache {
         if (own != null && own.value() != null) {
             return toValueWrapper(own.value());
         }
-        if (own != null && transactions.isGuardedPut()) {
-            putGuarded(key, value, transaction);
+        if (own != null && (transactions.guardsDirectPuts() || transactions.isAnnotationPut())) {
+            put(key, value);
             return null;
         }
         hasDirectPuts = true;

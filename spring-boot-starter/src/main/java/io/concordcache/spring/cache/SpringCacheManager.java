@@ -3,6 +3,7 @@ package io.concordcache.spring.cache;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
+import io.concordcache.spring.compat.Guard;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.springframework.cache.jcache.JCacheCacheManager;
  * Spring's JCache manager, with {@link SpringCache}s. A store failure never fails {@code getCache}, only the use of the
  * cache. Thread-safe.
  */
-final class SpringCacheManager extends JCacheCacheManager {
+final class SpringCacheManager extends JCacheCacheManager implements Guard {
     private final ConcordCacheManager manager;
     private final TransactionTracker transactions;
     private final Executor pool;

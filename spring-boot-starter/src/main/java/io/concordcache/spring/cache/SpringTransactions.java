@@ -2,6 +2,10 @@ package io.concordcache.spring.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.concordcache.raft.jdbc.DriverConnections;
+import io.concordcache.spring.compat.BoundConnection;
+import io.concordcache.spring.compat.GuardReport;
+import io.concordcache.spring.compat.SpringCheck;
+import io.concordcache.spring.compat.TransactionNames;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.ReadMark;
 import io.concordcache.transactions.TransactionCoordinator;
@@ -16,6 +20,8 @@ import java.util.Set;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -26,14 +32,11 @@ import org.springframework.transaction.support.AbstractTransactionStatus;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /** Binds a {@link CacheTransaction} to each thread-bound transaction. Loaded only with Spring's transaction support. Thread-safe. */
 final class SpringTransactions {
-    private static final boolean HAS_JDBC = ClassUtils.isPresent(
-            "org.springframework.jdbc.datasource.ConnectionHolder", SpringTransactions.class.getClassLoader());
-
     private final TransactionCoordinator coordinator;
+    private final GuardReport guards;
     private final @Nullable ReplicaReads replicas;
     private final TransactionAttributeSource attributes = new AnnotationTransactionAttributeSource(false);
 
@@ -44,9 +47,10 @@ final class SpringTransactions {
             .<Object, ReadMark>build()
             .asMap();
 
-    SpringTransactions(TransactionCoordinator coordinator, ReplicaSettings settings) {
+    SpringTransactions(TransactionCoordinator coordinator, ReplicaSettings settings, GuardReport guards) {
+        this.guards = guards;
         this.coordinator = coordinator;
-        this.replicas = HAS_JDBC && !settings.lag().isZero() ? new ReplicaReads(settings) : null;
+        this.replicas = SpringCheck.HAS_JDBC && !settings.lag().isZero() ? new ReplicaReads(settings) : null;
     }
 
     @Nullable
@@ -69,8 +73,8 @@ final class SpringTransactions {
         TransactionDefinition definition = attributes.getTransactionAttribute(method, targetClass);
         return definition != null
                 && definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
-                && !ClassUtils.getQualifiedMethodName(method, targetClass)
-                        .equals(TransactionSynchronizationManager.getCurrentTransactionName());
+                && !TransactionNames.isOf(
+                        method, targetClass, TransactionSynchronizationManager.getCurrentTransactionName());
     }
 
     /** If the bean is a transaction manager, joins each of its transactions before any query. */
@@ -105,6 +109,16 @@ final class SpringTransactions {
                 }
             });
             transactions.setTransactionExecutionListeners(listeners);
+        } else if (bean instanceof ReactiveTransactionManager) {
+            guards.add(
+                    "Cache annotations do not follow the reactive transactions of "
+                            + bean.getClass().getName()
+                            + ", so they can cache uncommitted or old values. Put and evict after such a transaction completes");
+        } else if (bean instanceof PlatformTransactionManager) {
+            guards.add(
+                    "Concord does not see the transactions of "
+                            + bean.getClass().getName()
+                            + " begin, so a load from an old snapshot can overwrite an eviction, unless it delegates to a bean that extends AbstractPlatformTransactionManager");
         }
     }
 
@@ -220,7 +234,7 @@ final class SpringTransactions {
             if (replicas != null) {
                 replicas.inspect();
             }
-            isAborted = HAS_JDBC
+            isAborted = SpringCheck.HAS_JDBC
                     && mode == CacheTransaction.Mode.READ_WRITE
                     && (!scope.isEmpty() || InvocationScope.current() != null)
                     && BoundConnection.all().stream()

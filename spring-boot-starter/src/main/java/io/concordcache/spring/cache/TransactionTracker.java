@@ -1,7 +1,11 @@
 package io.concordcache.spring.cache;
 
 import io.concordcache.raft.config.ConfigurationException;
+import io.concordcache.spring.compat.AnnotationPuts;
+import io.concordcache.spring.compat.GuardReport;
+import io.concordcache.spring.compat.SpringCheck;
 import io.concordcache.transactions.CacheTransaction;
+import io.concordcache.transactions.PersistenceContexts;
 import io.concordcache.transactions.ReadMark;
 import io.concordcache.transactions.SourceLag;
 import io.concordcache.transactions.TransactionCoordinator;
@@ -10,36 +14,30 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.cache.interceptor.AbstractCacheInvoker;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.core.env.Environment;
-import org.springframework.util.ClassUtils;
 
 /** The transactions of one application, as its caches see them. Works without Spring's transaction support too. Thread-safe. */
 final class TransactionTracker {
     private static final String DIRECT_PUTS = "concord.annotations.direct-puts";
 
-    /** Deep enough for a few cache decorators. */
-    private static final int CALLER_FRAMES = 12;
-
-    private final TransactionCoordinator coordinator = new TransactionCoordinator(Duration.ZERO);
+    private final TransactionCoordinator coordinator = new TransactionCoordinator(
+            Duration.ZERO, SpringCheck.HAS_JPA ? new BoundEntityManagers() : PersistenceContexts.UNKNOWN);
     private final @Nullable SpringTransactions spring;
     private final @Nullable ReplicaReads replicas;
     private final Supplier<CacheErrorHandler> errorHandler;
+    private final GuardReport guards;
     private final boolean guardsDirectPuts;
 
     /**
      * @param errorHandler receives failures after a commit
      * @throws ConfigurationException if a property has an unknown value
      */
-    TransactionTracker(Environment environment, Supplier<CacheErrorHandler> errorHandler) {
+    TransactionTracker(Environment environment, Supplier<CacheErrorHandler> errorHandler, GuardReport guards) {
         this.errorHandler = errorHandler;
+        this.guards = guards;
         ReplicaSettings settings = ReplicaSettings.of(environment);
-        spring = ClassUtils.isPresent(
-                        "org.springframework.transaction.TransactionExecutionListener",
-                        TransactionTracker.class.getClassLoader())
-                ? new SpringTransactions(coordinator, settings)
-                : null;
+        spring = SpringCheck.HAS_TRANSACTIONS ? new SpringTransactions(coordinator, settings, guards) : null;
         replicas = spring == null ? null : spring.replicas();
         String choice = environment.getProperty(DIRECT_PUTS, "spring");
         guardsDirectPuts = switch (choice.strip().toLowerCase(Locale.ROOT)) {
@@ -105,12 +103,14 @@ final class TransactionTracker {
         return spring != null && spring.suspendsTransaction(method, targetClass);
     }
 
-    /** Returns whether the caller's put follows the rule of annotations: by the setting, or because it is that of an interceptor that Concord could not replace. */
-    boolean isGuardedPut() {
-        return guardsDirectPuts
-                || StackWalker.getInstance()
-                        .walk(frames -> frames.limit(CALLER_FRAMES)
-                                .anyMatch(frame -> frame.getMethodName().equals("doPut")
-                                        && frame.getClassName().equals(AbstractCacheInvoker.class.getName())));
+    boolean guardsDirectPuts() {
+        return guardsDirectPuts;
+    }
+
+    /** Returns whether the caller's put is that of an annotation which has no {@link InvocationCacheView}. */
+    boolean isAnnotationPut() {
+        return AnnotationPuts.isMarked()
+                || InvocationScope.isHandlingJsr107()
+                || (guards.hasOtherInterceptor() && AnnotationPuts.isCalledBySpring());
     }
 }

@@ -41,7 +41,8 @@ class RuleCanaryTest {
             nobodyReadsTheOldValueAfterTheCommit | TransactionCoordinator | call.afterBegin(begun) | {}
             nobodyReadsTheOldValueAfterTheCommit | InvocationScope | result = new Result(value); | ;
             anOlderCommitDoesNotOverwriteANewerOne | CacheChanges | put.stamp) | Long.MAX_VALUE - 1)
-            aPutStoresTheObjectAsItIsAtTheCommit | CacheChanges | new GuardedPut(value | new GuardedPut(access.snapshot(value).restore()
+            aPutStoresAnEntityAsItsFlushLeavesIt | PendingValue | State.NONE : State.CURRENT | State.NONE : State.AS_RETURNED
+            aPutThatItsCallerChangesLeavesNoValue | PendingValue | State.NONE : State.CURRENT | State.CURRENT : State.CURRENT
             aClearDoesNotCancelLaterPutsAndLoads | CacheChanges | if (isCommitted) | if (!removals.containsKey(ALL))
             aDirectPutIsImmediateAndSurvivesTheTransaction | CacheChanges | update.keep(id); | ;
             aTransactionAwarePutWaitsForTheCommitAndIsNeverDropped | SpringCache | transaction.putAtCommit( | transaction.put(

@@ -1,46 +1,37 @@
-package io.concordcache.spring.cache;
+package io.concordcache.spring.compat;
 
 import io.concordcache.hibernate.compat.ConnectionObserver;
-import java.lang.reflect.Field;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.jdbc.datasource.SimpleConnectionHandle;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * A JDBC connection that Spring has bound to the calling thread. Loaded only with Spring JDBC.
  *
  * @param holder Spring's resource, which lasts for a transaction, or with open-in-view for a request
  */
-record BoundConnection(Object holder, @Nullable DataSource source, Connection connection) {
+public record BoundConnection(Object holder, @Nullable DataSource source, Connection connection) {
     private static final System.Logger LOG = System.getLogger(BoundConnection.class.getName());
-    private static final boolean HAS_HIBERNATE = Stream.of(
-                    "org.springframework.orm.jpa.EntityManagerHolder", "org.hibernate.Session")
-            .allMatch(name -> ClassUtils.isPresent(name, BoundConnection.class.getClassLoader()));
 
     /** Returns those that are in use. Acquires none, and never throws. */
-    static List<BoundConnection> all() {
+    public static List<BoundConnection> all() {
         List<BoundConnection> all = new ArrayList<>();
         TransactionSynchronizationManager.getResourceMap().forEach((key, holder) -> {
             try {
                 BoundConnection bound = of(key, holder);
-                if (bound != null && isFetched(bound.connection)) {
+                if (bound != null && LazyConnections.isFetched(bound.connection)) {
                     all.add(bound);
                 }
-            } catch (SQLException | IllegalAccessException | RuntimeException | LinkageError e) {
+            } catch (SQLException | RuntimeException | LinkageError e) {
                 LOG.log(System.Logger.Level.DEBUG, "The connection of a transaction could not be inspected", e);
             }
         });
@@ -54,21 +45,7 @@ record BoundConnection(Object holder, @Nullable DataSource source, Connection co
             return new BoundConnection(
                     holder, key instanceof DataSource source ? source : null, handle.getConnection());
         }
-        return HAS_HIBERNATE ? Sessions.of(key, holder) : null;
-    }
-
-    /** Spring's lazy proxies have no method that tells this. */
-    private static boolean isFetched(Connection connection) throws SQLException, IllegalAccessException {
-        Connection proxy =
-                connection.isWrapperFor(ConnectionProxy.class) ? connection.unwrap(ConnectionProxy.class) : null;
-        if (proxy == null || !Proxy.isProxyClass(proxy.getClass())) {
-            return true;
-        }
-        Object handler = Proxy.getInvocationHandler(proxy);
-        Field field = ReflectionUtils.findField(handler.getClass(), "target", Connection.class);
-        return field == null
-                || !field.trySetAccessible()
-                || (field.get(handler) instanceof Connection target && isFetched(target));
+        return SpringCheck.HAS_HIBERNATE ? Sessions.of(key, holder) : null;
     }
 
     /** Loaded only with Hibernate. */

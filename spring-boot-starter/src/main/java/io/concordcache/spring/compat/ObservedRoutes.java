@@ -1,4 +1,4 @@
-package io.concordcache.spring.cache;
+package io.concordcache.spring.compat;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -14,7 +14,7 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
  * A view of a routing data source's targets that reports each lookup. Outside a transaction, Spring has no other trace of the route. The
  * application keeps its own data sources and connections, and may cast them.
  */
-final class ObservedRoutes extends AbstractMap<Object, DataSource> {
+public final class ObservedRoutes extends AbstractMap<Object, DataSource> {
     private static final @Nullable VarHandle TARGETS = targetsField();
 
     private final AbstractRoutingDataSource router;
@@ -33,18 +33,17 @@ final class ObservedRoutes extends AbstractMap<Object, DataSource> {
             return MethodHandles.privateLookupIn(AbstractRoutingDataSource.class, MethodHandles.lookup())
                     .findVarHandle(AbstractRoutingDataSource.class, "resolvedDataSources", Map.class);
         } catch (ReflectiveOperationException e) {
-            System.getLogger(ObservedRoutes.class.getName())
-                    .log(
-                            System.Logger.Level.WARNING,
-                            "With this version of Spring, cached methods must read replicas in a transaction",
-                            e);
             return null;
         }
     }
 
+    static boolean isSupported() {
+        return TARGETS != null;
+    }
+
     /** Does nothing if the router is observed. That ends when the application initializes it again. */
     @SuppressWarnings("unchecked") // the type of the field
-    static void install(AbstractRoutingDataSource router, Consumer<DataSource> listener) {
+    public static void install(AbstractRoutingDataSource router, Consumer<DataSource> listener) {
         if (TARGETS != null
                 && TARGETS.getVolatile(router) instanceof Map<?, ?> targets
                 && !(targets instanceof ObservedRoutes)) {

@@ -1,0 +1,79 @@
+package io.concordcache.transactions;
+
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The fields that hold the state of an application's class. Knows JPA and Hibernate by name, since neither is a dependency.
+ *
+ * @param generated an entity's id and version, which only its persistence provider sets
+ * @param unmapped the fields with {@code @Transient}, which are cached but not flushed
+ * @param state the other fields
+ * @param isJdkContainer whether it inherits its elements from a collection or map of the JDK
+ */
+record ObjectLayout(
+        boolean isEntity, boolean isJdkContainer, List<Field> generated, List<Field> unmapped, List<Field> state) {
+    private static final ClassValue<ObjectLayout> LAYOUTS = new ClassValue<>() {
+        @Override
+        protected ObjectLayout computeValue(Class<?> type) {
+            return inspect(type);
+        }
+    };
+
+    /** @param type neither an array nor a class of the JDK, on which a {@link ClassValue} would pin this class loader */
+    static ObjectLayout of(Class<?> type) {
+        return LAYOUTS.get(type);
+    }
+
+    static boolean isJdk(Class<?> type) {
+        ClassLoader loader = type.getClassLoader();
+        return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
+    }
+
+    private static ObjectLayout inspect(Class<?> type) {
+        List<Field> generated = new ArrayList<>();
+        List<Field> unmapped = new ArrayList<>();
+        List<Field> state = new ArrayList<>();
+        boolean isEntity = has(type, "Entity");
+        boolean writesItself = !isEntity && declares(type, Set.of("writeObject", "writeReplace", "writeExternal"));
+        Class<?> owner = type;
+        for (; !isJdk(owner); owner = Objects.requireNonNull(owner.getSuperclass())) {
+            for (Field field : owner.getDeclaredFields()) {
+                int modifiers = field.getModifiers();
+                if (!Modifier.isStatic(modifiers)
+                        && (writesItself || !Modifier.isTransient(modifiers))
+                        && !field.getName().startsWith("$$_hibernate_")) {
+                    field.setAccessible(true);
+                    (has(field, "Version") || has(field, "GeneratedValue")
+                                    ? generated
+                                    : has(field, "Transient") ? unmapped : state)
+                            .add(field);
+                }
+            }
+        }
+        // An overridden method may query the database.
+        boolean isJdkContainer = !Modifier.isAbstract(owner.getModifiers())
+                && (Collection.class.isAssignableFrom(owner) || Map.class.isAssignableFrom(owner))
+                && !declares(type, Set.of("toArray", "entrySet"));
+        return new ObjectLayout(isEntity, isJdkContainer, generated, unmapped, state);
+    }
+
+    private static boolean declares(Class<?> type, Set<String> methods) {
+        return !isJdk(type)
+                && (Stream.of(type.getDeclaredMethods()).anyMatch(method -> methods.contains(method.getName()))
+                        || declares(Objects.requireNonNull(type.getSuperclass()), methods));
+    }
+
+    private static boolean has(AnnotatedElement element, String annotation) {
+        return Stream.of(element.getAnnotations())
+                .anyMatch(each -> each.annotationType().getName().equals("jakarta.persistence." + annotation));
+    }
+}

@@ -1,0 +1,97 @@
+package io.concordcache.transactions;
+
+import io.concordcache.transactions.EntityTracker.Change;
+import java.util.ConcurrentModificationException;
+import java.util.Set;
+import javax.cache.CacheException;
+import org.jspecify.annotations.Nullable;
+
+/** A value between its call and the commit, while its caller or the flush may change it. Decides which state is cached. Not thread-safe. */
+final class PendingValue {
+    private static final long MIN_NODES = 10_000;
+
+    /** A compressed value can have several objects for each byte. */
+    private static final long NODES_PER_BYTE = 8;
+
+    /** How the value came to the cache. */
+    enum Origin {
+        /** The result of a miss, which a changed entity may no longer belong to. */
+        LOAD,
+        /** An annotation's put. If another object than a managed entity has changed, the database may have either state. */
+        ANNOTATION_PUT,
+        /** A direct put, which may have no source to load it from. */
+        DIRECT_PUT
+    }
+
+    private enum State {
+        UNCHANGED,
+        AS_RETURNED,
+        CURRENT,
+        NONE
+    }
+
+    private final Object value;
+    private final Origin origin;
+    private final CacheAccess.Snapshot returned;
+    private final @Nullable EntityTracker entities;
+
+    /** Throws if the cache cannot store the value. */
+    PendingValue(Object value, Origin origin, CacheAccess access, PersistenceContexts contexts) {
+        this.value = value;
+        this.origin = origin;
+        this.returned = access.snapshot(value);
+        this.entities = EntityTracker.of(value, contexts, MIN_NODES + NODES_PER_BYTE * returned.bytes());
+    }
+
+    long bytes() {
+        return returned.bytes() + (entities == null ? 0 : entities.bytes());
+    }
+
+    void beforeCommit() {
+        if (entities != null) {
+            entities.beforeCommit();
+        }
+    }
+
+    /** Returns the object to store now; null if no state is known to be right. */
+    @Nullable
+    Object toStore() {
+        return switch (state()) {
+            case UNCHANGED, CURRENT -> value;
+            case AS_RETURNED -> returned.restore();
+            case NONE -> null;
+        };
+    }
+
+    /** Returns what its own transaction finds; null for a miss. */
+    @Nullable
+    Object toRead() {
+        if (origin != Origin.LOAD) {
+            return toStore();
+        }
+        return entities != null && state() == State.NONE ? null : returned.restore();
+    }
+
+    private State state() {
+        if (isUnchanged()) {
+            return State.UNCHANGED;
+        }
+        Set<Change> changes = entities == null ? Set.of(Change.OTHER) : entities.changes();
+        boolean hasOther = changes.contains(Change.OTHER);
+        boolean hasUncertain = changes.contains(Change.UNCERTAIN);
+        boolean hasChangedEntity = hasUncertain || changes.contains(Change.MANAGED);
+        return switch (origin) {
+            case LOAD -> hasChangedEntity ? State.NONE : State.AS_RETURNED;
+            case ANNOTATION_PUT -> hasOther || hasUncertain ? State.NONE : State.CURRENT;
+            case DIRECT_PUT -> hasOther && !hasChangedEntity ? State.AS_RETURNED : State.CURRENT;
+        };
+    }
+
+    private boolean isUnchanged() {
+        try {
+            return returned.isUnchanged();
+        } catch (CacheException | ConcurrentModificationException e) {
+            return false; // the caller has made it unstorable
+        }
+    }
+}

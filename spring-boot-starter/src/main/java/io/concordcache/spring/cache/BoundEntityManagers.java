@@ -1,0 +1,64 @@
+package io.concordcache.spring.cache;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.concordcache.spring.compat.SpringCheck;
+import io.concordcache.transactions.PersistenceContexts;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.metamodel.EntityType;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.hibernate.Session;
+import org.springframework.boot.actuate.health.Status;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** The entity managers that Spring has bound to the calling thread. Loaded only with Spring's JPA support. Thread-safe. */
+final class BoundEntityManagers implements PersistenceContexts {
+    private final Map<EntityManagerFactory, Set<Class<?>>> entityClasses = Caffeine.newBuilder()
+            .weakKeys()
+            .executor(Runnable::run)
+            .<EntityManagerFactory, Set<Class<?>>>build()
+            .asMap();
+
+    @Override
+    public Status statusOf(Object object) {
+        Status status = Status.UNKNOWN;
+        for (Object resource :
+                TransactionSynchronizationManager.getResourceMap().values()) {
+            try {
+                if (resource instanceof EntityManagerHolder holder
+                        && maps(holder.getEntityManager(), object.getClass())) {
+                    if (manages(holder.getEntityManager(), object)) {
+                        return Status.MANAGED;
+                    }
+                    status = Status.UNMANAGED;
+                }
+            } catch (RuntimeException e) {
+                System.getLogger(getClass().getName())
+                        .log(System.Logger.Level.DEBUG, "An entity manager could not be inspected", e);
+            }
+        }
+        return status;
+    }
+
+    /** Asking about any other class would throw, and may mark the transaction for rollback. */
+    private boolean maps(EntityManager manager, Class<?> type) {
+        return manager.isOpen()
+                && entityClasses
+                        .computeIfAbsent(
+                                manager.getEntityManagerFactory(),
+                                factory -> factory.getMetamodel().getEntities().stream()
+                                        .<Class<?>>map(EntityType::getJavaType)
+                                        .collect(Collectors.toSet()))
+                        .contains(type);
+    }
+
+    private static boolean manages(EntityManager manager, Object entity) {
+        return manager.contains(entity)
+                && !(SpringCheck.HAS_HIBERNATE
+                        && manager.getDelegate() instanceof Session session
+                        && session.isReadOnly(entity));
+    }
+}

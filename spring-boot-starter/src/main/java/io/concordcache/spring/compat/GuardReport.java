@@ -1,0 +1,109 @@
+package io.concordcache.spring.compat;
+
+import io.concordcache.jcache.ConcordCache;
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.raft.log.Log;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.SingletonBeanRegistry;
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.AbstractCacheInvoker;
+import org.springframework.cache.interceptor.CacheProxyFactoryBean;
+import org.springframework.cache.jcache.JCacheCacheManager;
+import org.springframework.cache.jcache.interceptor.JCacheOperationSource;
+
+/** Warns once of each guard that cannot be installed. Silent until Spring's caches are known to use Concord. Thread-safe. */
+public final class GuardReport {
+    private static final Logger LOG = Log.of(GuardReport.class);
+
+    private static final String UNGUARDED =
+            " a slow load can overwrite an eviction, a crash after a commit can leave an old value, and an outage fails cached methods. ";
+
+    private final Set<Class<?>> reportedCaches = ConcurrentHashMap.newKeySet();
+    private volatile boolean hasOtherInterceptor;
+
+    // Guarded by this.
+    private final Set<String> problems = new LinkedHashSet<>();
+    private boolean usesConcord;
+
+    /** Creates the report of one application. */
+    public GuardReport() {}
+
+    /** Returns whether annotations may be handled by an interceptor that is not a {@link Guard}. */
+    public boolean hasOtherInterceptor() {
+        return hasOtherInterceptor;
+    }
+
+    /** Inspects the existing singletons, including those that no post-processor of Concord has seen. Creates none. */
+    public void inspectAll(SingletonBeanRegistry beans) {
+        for (String name : beans.getSingletonNames()) {
+            Object bean = beans.getSingleton(name);
+            if (bean != null && !AopUtils.isAopProxy(bean)) {
+                inspect(bean, name);
+            }
+        }
+    }
+
+    /** Inspects a bean after any replacement. */
+    public void inspect(Object bean, String name) {
+        boolean isManager =
+                bean instanceof JCacheCacheManager spring && spring.getCacheManager() instanceof ConcordCacheManager;
+        if (isManager) {
+            activate();
+        }
+        if (bean instanceof Guard) {
+            return;
+        }
+        boolean isInterceptor = bean instanceof AbstractCacheInvoker || bean instanceof CacheProxyFactoryBean;
+        if (isInterceptor) {
+            hasOtherInterceptor = true;
+        }
+        if (isManager || isInterceptor || bean instanceof JCacheOperationSource) {
+            add(
+                    "Concord cannot guard the bean '" + name + "' ("
+                            + bean.getClass().getName() + "), so" + UNGUARDED
+                            + (Guard.canReplace(bean)
+                                    ? "Define it in the context that has Concord's auto-configuration, and do not inject it into a post-processor"
+                                    : "Use Spring's own class with @EnableCaching in proxy mode, and customize it with a CachingConfigurer"));
+        }
+    }
+
+    /** Inspects a cache that an annotation uses without a guard. It may be another provider's. */
+    public void inspectUnguarded(Cache cache) {
+        if (!reportedCaches.contains(cache.getClass()) && isOnConcord(cache)) {
+            activate();
+            if (reportedCaches.add(cache.getClass())) {
+                add(
+                        "Concord cannot guard the cache '" + cache.getName() + "' behind "
+                                + cache.getClass().getName() + ", so" + UNGUARDED
+                                + "Let the annotations use the caches of a JCacheCacheManager bean, without a decorator or a resolver factory");
+            }
+        }
+    }
+
+    private static boolean isOnConcord(Cache cache) {
+        try {
+            return cache.getNativeCache() instanceof ConcordCache;
+        } catch (RuntimeException e) {
+            return false; // the application's own cache need not implement it
+        }
+    }
+
+    /** Reports a missing guard: what, its consequence, and the remedy. */
+    public synchronized void add(String problem) {
+        if (problems.add(problem) && usesConcord) {
+            LOG.warn(problem);
+        }
+    }
+
+    private synchronized void activate() {
+        if (!usesConcord) {
+            usesConcord = true;
+            problems.addAll(SpringCheck.problems());
+            problems.forEach(LOG::warn);
+        }
+    }
+}

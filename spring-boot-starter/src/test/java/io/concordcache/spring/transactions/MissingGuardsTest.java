@@ -1,0 +1,165 @@
+package io.concordcache.spring.transactions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.spring.Boot;
+import io.concordcache.spring.contract.StarterWarnings;
+import io.concordcache.transactions.StoreRole;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import javax.cache.annotation.CacheKey;
+import javax.cache.annotation.CacheValue;
+import javax.cache.configuration.MutableConfiguration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.target.SingletonTargetSource;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CachingConfigurer;
+import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.CacheOperationSource;
+import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.cache.jcache.JCacheCacheManager;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Set-ups that Concord cannot guard are reported, and still publish no uncommitted value. */
+class MissingGuardsTest {
+    @Configuration(proxyBeanMethods = false)
+    static class OwnInterceptor {
+        @Bean
+        @SuppressWarnings("serial")
+        static CacheInterceptor cacheInterceptor(CacheOperationSource source) {
+            CacheInterceptor own = new CacheInterceptor() {};
+            own.setCacheOperationSource(source);
+            return own;
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class OwnManager {
+        @Bean
+        JCacheCacheManager ownManager(ConcordCacheManager concord) {
+            return new JCacheCacheManager(concord) {};
+        }
+    }
+
+    record Decorating(ObjectProvider<CacheManager> managers) implements CachingConfigurer {
+        @Override
+        public CacheResolver cacheResolver() {
+            return context -> List.of(ProxyFactory.getProxy(
+                    Cache.class, new SingletonTargetSource(managers.getObject().getCache("prices"))));
+        }
+    }
+
+    static class Jsr107Methods {
+        @javax.cache.annotation.CachePut(cacheName = "prices")
+        public void put(@CacheKey String key, @CacheValue String value, Runnable body) {
+            body.run();
+        }
+    }
+
+    private final StarterWarnings warnings = new StarterWarnings();
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>(List.of(warnings));
+
+    @AfterEach
+    void stop() throws Exception {
+        while (!opened.isEmpty()) {
+            opened.pop().close();
+        }
+    }
+
+    private ApplicationContextRunner application(StoreRole role, Class<?>... custom) throws IOException {
+        ConcordCacheManager store = role.start("limits.value=1MB", opened);
+        store.createCache("prices", new MutableConfiguration<>());
+        return Boot.with("TransactionAutoConfiguration")
+                .withAllowBeanDefinitionOverriding(true)
+                .withBean(ConcordCacheManager.class, () -> store)
+                .withUserConfiguration(
+                        SpringRulesContract.Defaults.class,
+                        SpringMethods.class,
+                        Jsr107Methods.class,
+                        ObservedTransactionManager.class)
+                .withUserConfiguration(custom);
+    }
+
+    private static void assertOnlyDirectPutsSurviveARollback(ApplicationContext context) {
+        SpringMethods methods = context.getBean(SpringMethods.class);
+        Cache prices = context.getBean(CacheManager.class).getCache("prices");
+        methods.newTransaction(() -> {
+            methods.get("load", () -> "uncommitted");
+            methods.put("put", "uncommitted", () -> prices.put("direct", 1));
+            context.getBean(Jsr107Methods.class)
+                    .put("JSR-107", "uncommitted", () -> prices.put("direct in JSR-107", 1));
+            methods.setRollbackOnly();
+        });
+        assertThat(List.of("load", "put", "JSR-107", "direct", "direct in JSR-107"))
+                .filteredOn(key -> prices.get(key) != null)
+                .containsExactly("direct", "direct in JSR-107");
+    }
+
+    @Test
+    void theDefaultsPassTheStartupCheck() throws IOException {
+        application(StoreRole.SINGLE_NODE).run(MissingGuardsTest::assertOnlyDirectPutsSurviveARollback);
+        assertThat(warnings.messages()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SINGLE_NODE", "CLIENT"})
+    void aSubclassOfTheInterceptorIsReportedAtStartup(StoreRole role) throws IOException {
+        application(role, OwnInterceptor.class).run(context -> {
+            assertThat(warnings.messages())
+                    .singleElement()
+                    .asString()
+                    .contains("'cacheInterceptor'", "OwnInterceptor", "CachingConfigurer");
+            assertOnlyDirectPutsSurviveARollback(context);
+        });
+    }
+
+    @Test
+    void aSubclassOfTheManagerIsReportedAtStartup() throws IOException {
+        application(StoreRole.SINGLE_NODE, OwnManager.class)
+                .run(context -> assertThat(warnings.messages())
+                        .singleElement()
+                        .asString()
+                        .contains("'ownManager'"));
+    }
+
+    @Test
+    void aDecoratorIsReportedOnce() throws IOException {
+        application(StoreRole.SINGLE_NODE, Decorating.class)
+                .run(MissingGuardsTest::assertOnlyDirectPutsSurviveARollback);
+        assertThat(warnings.messages()).singleElement().asString().contains("the cache 'prices' behind");
+    }
+
+    @Test
+    void theInterceptorsOfAChildContextAreReported() throws IOException {
+        application(StoreRole.SINGLE_NODE)
+                .run(parent -> new ApplicationContextRunner()
+                        .withParent(parent)
+                        .withUserConfiguration(
+                                SpringRulesContract.Defaults.class,
+                                SpringRulesContract.TransactionsOutside.class,
+                                SpringMethods.class)
+                        .run(MissingGuardsTest::assertOnlyDirectPutsSurviveARollback));
+        assertThat(warnings.messages()).isNotEmpty().allMatch(each -> each.contains("Concord's auto-configuration"));
+    }
+
+    @Test
+    void anotherProviderIsLeftAlone() throws IOException {
+        application(StoreRole.SINGLE_NODE, OwnInterceptor.class)
+                .withPropertyValues("spring.cache.type=simple")
+                .run(context -> assertThat(context.getBean(SpringMethods.class).get("key", () -> 1))
+                        .isEqualTo(1));
+        assertThat(warnings.messages()).isEmpty();
+    }
+}

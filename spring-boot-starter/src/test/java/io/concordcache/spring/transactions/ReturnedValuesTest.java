@@ -1,0 +1,293 @@
+package io.concordcache.spring.transactions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.spring.Boot;
+import io.concordcache.transactions.StoreRole;
+import jakarta.persistence.CascadeType;
+import jakarta.persistence.ElementCollection;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.FetchType;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.Id;
+import jakarta.persistence.ManyToOne;
+import jakarta.persistence.Transient;
+import jakarta.persistence.Version;
+import java.io.IOException;
+import java.io.Serializable;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Date;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import javax.cache.configuration.MutableConfiguration;
+import org.hibernate.Hibernate;
+import org.hibernate.Session;
+import org.hibernate.SessionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.springframework.boot.context.annotation.Configurations;
+import org.springframework.cache.Cache;
+import org.springframework.cache.jcache.JCacheCacheManager;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+
+/** What a transaction caches if its caller or Hibernate changes a value after the call. */
+class ReturnedValuesTest {
+    private static final Runnable NOTHING = () -> {};
+
+    @Entity(name = "Card")
+    @SuppressWarnings("serial")
+    static class Card implements Serializable {
+        @Id
+        @GeneratedValue
+        Long id;
+
+        @Version
+        int version;
+
+        String number = "4711";
+
+        @Transient
+        String note = "";
+
+        @ManyToOne(fetch = FetchType.LAZY, cascade = CascadeType.PERSIST)
+        Holder holder = new Holder();
+
+        @ElementCollection
+        List<String> tags = new ArrayList<>(List.of("gold"));
+
+        @Override
+        public String toString() {
+            return number + note + " v" + version;
+        }
+    }
+
+    @Entity(name = "Holder")
+    @SuppressWarnings("serial")
+    static class Holder implements Serializable {
+        @Id
+        @GeneratedValue
+        Long id;
+
+        String name = "Ann";
+
+        void rename(String to) {
+            name = to;
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    record Page(List<?> content, Date printed) {}
+
+    @Nested
+    class OnASingleNode extends Cases {
+        OnASingleNode() {
+            super(StoreRole.SINGLE_NODE);
+        }
+    }
+
+    @Nested
+    class OnAClient extends Cases {
+        OnAClient() {
+            super(StoreRole.CLIENT);
+        }
+    }
+
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    abstract static class Cases {
+        private final StoreRole role;
+        private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+        private SpringMethods methods;
+        private JCacheCacheManager caches;
+        private EntityManager entities;
+
+        Cases(StoreRole role) {
+            this.role = role;
+        }
+
+        @BeforeAll
+        void start() throws IOException {
+            SessionFactory factory = new org.hibernate.cfg.Configuration()
+                    .addAnnotatedClass(Card.class)
+                    .addAnnotatedClass(Holder.class)
+                    .setProperty("hibernate.connection.url", "jdbc:h2:mem:" + UUID.randomUUID())
+                    .setProperty("hibernate.cache.use_second_level_cache", "false")
+                    .setProperty("hibernate.hbm2ddl.auto", "create")
+                    .buildSessionFactory();
+            opened.push(factory);
+            ConcordCacheManager store = role.start("limits.value=1MB", opened);
+            store.createCache("prices", new MutableConfiguration<>());
+            store.createCache("counters", new MutableConfiguration<>());
+            AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+            context.registerBean("concord", ConcordCacheManager.class, () -> store);
+            context.registerBean(JpaTransactionManager.class, () -> new JpaTransactionManager(factory));
+            context.register(SpringRulesContract.Defaults.class, SpringMethods.class);
+            context.register(Configurations.getClasses(Boot.autoConfigurations("TransactionAutoConfiguration")));
+            context.refresh();
+            opened.push(context);
+            methods = context.getBean(SpringMethods.class);
+            caches = context.getBean(JCacheCacheManager.class);
+            entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
+        }
+
+        @AfterAll
+        void stop() throws Exception {
+            while (!opened.isEmpty()) {
+                opened.pop().close();
+            }
+        }
+
+        /** Runs a transaction with a new key and a loaded card, and returns what the key has afterwards. */
+        private String cachedAfter(BiConsumer<String, Card> work) {
+            Card saved = new Card();
+            methods.newTransaction(() -> entities.persist(saved));
+            String key = UUID.randomUUID().toString();
+            methods.newTransaction(() -> work.accept(key, entities.find(Card.class, saved.id)));
+            return methods.get(key, () -> "miss").toString();
+        }
+
+        @Test
+        void aManagedEntityIsTakenAsOfTheCommitInAnyWrapper() {
+            for (Function<Card, Object> wrapper : List.<Function<Card, Object>>of(
+                    card -> card,
+                    Optional::of,
+                    List::of,
+                    card -> Map.of("card", card),
+                    card -> Collections.unmodifiableSet(new HashSet<>(Set.of(card))),
+                    card -> new Page(Arrays.asList(card, null), new Date(0)))) {
+                assertThat(cachedAfter((key, card) -> {
+                            methods.put(key, wrapper.apply(card), NOTHING);
+                            card.number = "4712";
+                            card.tags.add("new");
+                        }))
+                        .contains("4712 v1");
+            }
+        }
+
+        @Test
+        void soIsAnUnversionedOneBehindAProxy() {
+            assertThat(cachedAfter((key, card) -> {
+                        methods.put(key, card.holder, () -> card.holder.rename("Bea"));
+                        card.holder.rename("Cem");
+                    }))
+                    .isEqualTo("Cem");
+        }
+
+        @Test
+        void soIsOneThatABatchFlushesAndClears() {
+            assertThat(cachedAfter((key, card) -> {
+                        methods.put(key, card, () -> card.number = "4712");
+                        entities.flush();
+                        entities.clear();
+                    }))
+                    .isEqualTo("4712 v1");
+        }
+
+        @Test
+        void aChangeThatIsNotFlushedLeavesThePutEmpty() {
+            for (BiConsumer<Card, Page> caller : List.<BiConsumer<Card, Page>>of(
+                    (card, page) -> card.note = "private",
+                    (card, page) -> page.printed.setTime(1),
+                    (card, page) -> page.content.clear(),
+                    (card, page) -> {
+                        entities.flush();
+                        entities.detach(card);
+                        card.number = "****";
+                    },
+                    (card, page) -> {
+                        entities.flush();
+                        entities.unwrap(Session.class).setReadOnly(card, true);
+                        card.number = "****";
+                    })) {
+                assertThat(cachedAfter((key, card) -> {
+                            Page page = new Page(new ArrayList<>(List.of(card)), new Date(0));
+                            methods.put(key, page, () -> card.number = "4712");
+                            caller.accept(card, page);
+                        }))
+                        .isEqualTo("miss");
+            }
+        }
+
+        @Test
+        void aMaskedDtoIsNotPublished() {
+            assertThat(cachedAfter((key, card) ->
+                            ((String[]) methods.put(key, new String[] {card.number}, NOTHING))[0] = "****"))
+                    .isEqualTo("miss");
+        }
+
+        @Test
+        void aLoadIsCachedAsItWasReturned() {
+            assertThat(cachedAfter((key, card) ->
+                            ((List<?>) methods.get(key, () -> new ArrayList<>(List.of("b", "a")))).sort(null)))
+                    .isEqualTo("[b, a]");
+            assertThat(cachedAfter((key, card) -> {
+                        ((List<?>) methods.get(key, () -> new ArrayList<>(List.of(card)))).clear();
+                        card.note = "private";
+                    }))
+                    .isEqualTo("[4711 v0]");
+            assertThat(cachedAfter((key, card) -> {
+                        entities.detach(card);
+                        methods.get(key, () -> card);
+                        card.number = "****";
+                    }))
+                    .isEqualTo("4711 v0");
+        }
+
+        @Test
+        void aLoadIsDroppedIfItsEntityChanges() {
+            assertThat(cachedAfter((key, card) -> {
+                        methods.get(key, () -> List.of(card));
+                        card.number = "4712";
+                    }))
+                    .isEqualTo("miss");
+        }
+
+        @Test
+        void noLazyAssociationIsLoaded() {
+            assertThat(cachedAfter((key, card) -> {
+                        methods.get(key + " list", () -> List.of(card));
+                        methods.put(key, card, NOTHING);
+                        assertThat(List.of(card.tags, card.holder).stream().map(Hibernate::isInitialized))
+                                .containsOnly(false);
+                    }))
+                    .isEqualTo("4711 v0");
+        }
+
+        @Test
+        void aDeferredDirectPutKeepsItsValueAndFollowsItsEntity() {
+            Cache counters = caches.getCache("counters");
+            caches.setTransactionAware(true);
+            cachedAfter((key, card) -> {
+                List<String> buffer = new ArrayList<>(List.of("put"));
+                counters.put("buffer", buffer);
+                counters.put("card", card);
+                buffer.clear();
+                card.number = "4712";
+            });
+            caches.setTransactionAware(false);
+            assertThat(List.of(
+                            counters.get("buffer").get(), counters.get("card").get()))
+                    .hasToString("[[put], 4712 v1]");
+        }
+    }
+}
