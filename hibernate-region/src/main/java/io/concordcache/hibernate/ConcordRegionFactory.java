@@ -23,6 +23,7 @@ import java.util.function.UnaryOperator;
 import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
 import org.hibernate.boot.Metadata;
+import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
 import org.hibernate.boot.spi.SessionFactoryOptions;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.cfg.spi.DomainDataRegionBuildingContext;
@@ -140,6 +141,7 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
         if (options.isQueryCacheEnabled()) {
             CouplingCheck.verifyQueryCache();
         }
+        CouplingCheck.verifySpring(options.getServiceRegistry().requireService(ClassLoaderService.class));
         Map<String, Object> properties = propertyMapper.apply(configValues);
         if (Boolean.parseBoolean(String.valueOf(properties.get(REFERENCE_ENTRIES)))) {
             throw new CacheException(

@@ -1,8 +1,8 @@
 package io.concordcache.hibernate.change;
 
+import io.concordcache.hibernate.compat.RoutingDataSources;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.config.SqlChangeSettings;
-import io.concordcache.hibernate.database.RoutingDataSources;
 import io.concordcache.hibernate.mapping.CacheMapping;
 import io.concordcache.hibernate.mapping.WatchedTable;
 import io.concordcache.hibernate.mapping.WatchedTableAnalyzer;

@@ -87,12 +87,14 @@ public final class ConnectionObserver {
 
     private static User userAt(StackWalker.StackFrame caller) {
         String type = caller.getClassName();
-        if (type.startsWith("org.springframework.orm.")) {
-            return switch (caller.getMethodName()) {
-                case "beginTransaction", "doBegin" -> User.SPRING_BEGIN;
-                case "resetSessionState", "doCleanupAfterCompletion" -> User.NO_STATEMENT;
-                default -> User.SPRING_JDBC;
-            };
+        if (SpringCoupling.isOrmClass(type)) {
+            String method = caller.getMethodName();
+            if (SpringCoupling.JPA_BEGIN.hasName(method) || SpringCoupling.NATIVE_BEGIN.hasName(method)) {
+                return User.SPRING_BEGIN;
+            }
+            return SpringCoupling.JPA_RESET.hasName(method) || SpringCoupling.NATIVE_RESET.hasName(method)
+                    ? User.NO_STATEMENT
+                    : User.SPRING_JDBC;
         }
         if (type.equals(JdbcSelectExecutorStandardImpl.class.getName())) {
             return User.NO_STATEMENT;

@@ -5,11 +5,12 @@ import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
 import org.hibernate.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Verifies at startup that the Hibernate on the class path has all that the cache relies on. Thread-safe. */
+/** Verifies at startup that Hibernate, and Spring if it is present, have all that the cache relies on. Thread-safe. */
 public final class CouplingCheck {
     private static final Logger LOG = Log.of(CouplingCheck.class);
     private static final int MAX_NAMED = 5;
@@ -78,6 +79,16 @@ public final class CouplingCheck {
         }
         if (!found.isEmpty()) {
             throw unsupported(found, ", or disable hibernate.cache.use_query_cache");
+        }
+    }
+
+    /** Warns if the application's Spring lacks something that a guard of the cache needs. */
+    public static void verifySpring(ClassLoaderService classes) {
+        List<String> found = SpringCoupling.missing(classes);
+        if (!found.isEmpty()) {
+            LOG.warn(
+                    "The second-level cache cannot install all of its guards, because this version of Spring lacks or denies access to {}. Use the Spring Framework of Spring Boot 3.5 or 4",
+                    String.join(", ", found));
         }
     }
 

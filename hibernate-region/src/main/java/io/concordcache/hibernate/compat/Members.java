@@ -51,6 +51,15 @@ final class Members {
         return find(owner, signature).orElseThrow(() -> new IllegalStateException(owner.getName() + "#" + signature));
     }
 
+    /** As {@link #find(String)}, and also finds the class's own methods that are not public. */
+    static Optional<Member> findOfAnyVisibility(Class<?> owner, String signature) {
+        return find(owner, signature)
+                .or(() -> Stream.of(owner.getDeclaredMethods())
+                        .filter(each -> signature.equals(each.getName() + "/" + each.getParameterCount())
+                                && each.trySetAccessible())
+                        .findFirst());
+    }
+
     private static boolean takes(Executable method, String parameters) {
         return parameters.equals(String.valueOf(method.getParameterCount()))
                 || (method.getParameterCount() == 1

@@ -7,16 +7,12 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
-import org.hibernate.boot.registry.classloading.spi.ClassLoadingException;
 import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
 import org.hibernate.service.ServiceRegistry;
 import org.jspecify.annotations.Nullable;
 
 /** Inspects the connections that Spring has bound to this thread, for {@code JdbcTemplate} and the like. Thread-safe. */
 public final class SpringConnections {
-    private static final String MANAGER = "org.springframework.transaction.support.TransactionSynchronizationManager";
-    private static final String HOLDER = "org.springframework.jdbc.datasource.ConnectionHolder";
-
     private record Access(Member resources, Member resource, Member lentConnection, Member handle, Member isOpen) {
         boolean isReturned(Object holder) {
             return Members.get(lentConnection, holder) == null
@@ -58,16 +54,14 @@ public final class SpringConnections {
     }
 
     private static @Nullable Access find(ClassLoaderService classes) {
-        try {
-            return new Access(
-                    Members.require(classes.classForName(MANAGER), "getResourceMap/0"),
-                    Members.require(classes.classForName(MANAGER), "getResource/1"),
-                    Members.require(classes.classForName(HOLDER), "currentConnection"),
-                    Members.require(classes.classForName(HOLDER), "connectionHandle"),
-                    Members.require(classes.classForName(HOLDER), "isOpen/0"));
-        } catch (ClassLoadingException | IllegalStateException withoutSpring) {
-            return null;
-        }
+        Member resources = SpringCoupling.RESOURCES.find(classes);
+        Member resource = SpringCoupling.RESOURCE.find(classes);
+        Member lent = SpringCoupling.LENT_CONNECTION.find(classes);
+        Member handle = SpringCoupling.CONNECTION_HANDLE.find(classes);
+        Member isOpen = SpringCoupling.HOLDER_IS_OPEN.find(classes);
+        return resources == null || resource == null || lent == null || handle == null || isOpen == null
+                ? null
+                : new Access(resources, resource, lent, handle, isOpen);
     }
 
     /** Returns whether Spring holds a connection of Hibernate's data source. Under JTA, it does so from the first use of JDBC. */

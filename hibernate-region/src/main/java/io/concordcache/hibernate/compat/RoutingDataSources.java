@@ -1,17 +1,14 @@
-package io.concordcache.hibernate.database;
+package io.concordcache.hibernate.compat;
 
 import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
-import org.hibernate.boot.registry.classloading.spi.ClassLoadingException;
 import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.service.ServiceRegistry;
 
 /** Detects Spring's routing data source, which selects a database without Hibernate's knowledge. */
 public final class RoutingDataSources {
-    private static final String ROUTING = "org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource";
-
     private RoutingDataSources() {}
 
     public static boolean isUsedBy(SessionFactoryImplementor factory) {
@@ -23,10 +20,10 @@ public final class RoutingDataSources {
             return false;
         }
         try {
-            Class<?> routing = services.requireService(ClassLoaderService.class).classForName(ROUTING);
-            return provider.unwrap(DataSource.class).isWrapperFor(routing);
-        } catch (ClassLoadingException | SQLException | UnsupportedOperationException e) {
-            return false; // no Spring, or a data source that wraps nothing
+            Class<?> routing = SpringCoupling.ROUTING_KEY.owner(services.requireService(ClassLoaderService.class));
+            return routing != null && provider.unwrap(DataSource.class).isWrapperFor(routing);
+        } catch (SQLException | UnsupportedOperationException e) {
+            return false; // a data source that wraps nothing
         }
     }
 }
