@@ -212,7 +212,7 @@ public final class StoreDirectory implements AutoCloseable {
      */
     public static StoreDirectory temporary(boolean inCluster, long dataLimit) {
         TemporaryLocation.candidates().forEach(StoreDirectory::removeLeftovers); // first, because they take up space
-        Path parent = TemporaryLocation.choose(TemporaryLocation.neededBytes(dataLimit, inCluster));
+        Path parent = TemporaryLocation.choose(dataLimit, inCluster);
         try {
             StoreDirectory directory = lockNew(parent, inCluster);
             if (directory.removeAtExit != null) {
@@ -220,7 +220,10 @@ public final class StoreDirectory implements AutoCloseable {
             }
             return directory;
         } catch (IOException e) {
-            throw new StartException("cannot create a temporary directory in " + parent + ": " + reason(e), e);
+            throw new StartException(
+                    "cannot create a temporary directory in " + parent + ": " + reason(e)
+                            + "; mount a writable volume there, or set java.io.tmpdir to one",
+                    e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.concordcache.raft.member.replica;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.concordcache.raft.ratis.storage.StartupChecks;
 import io.concordcache.raft.store.JvmHeap;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -11,7 +12,7 @@ import java.util.List;
 
 /**
  * Chooses where a member with durability {@code memory} keeps its files. Files in shared memory count against a
- * container's memory limit, so it is used only if the files of a full store fit there.
+ * container's memory limit, so it is used only if the files of a full store fit there, or if a single node has no other place.
  */
 final class TemporaryLocation {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
@@ -50,14 +51,20 @@ final class TemporaryLocation {
         return inCluster ? COPIES_IN_CLUSTER * dataLimit + EXTRA_LOG_BYTES : dataLimit;
     }
 
-    /** Returns the parent directory for files of this size. */
-    static Path choose(long neededBytes) {
+    /** Returns the parent directory for a store with this data limit. */
+    static Path choose(long dataLimit, boolean inCluster) {
         Path disk = temporaryDirectory();
+        // Apart from backups, a single node writes only a few kilobytes.
+        if (!inCluster
+                && freeBytes(disk) < StartupChecks.MIN_FREE_BYTES
+                && freeBytes(SHARED_MEMORY) >= StartupChecks.MIN_FREE_BYTES) {
+            return SHARED_MEMORY;
+        }
         AvailableSpace room = new AvailableSpace(
                 freeBytes(SHARED_MEMORY),
                 memoryLimit() - JvmHeap.maxBytes() - JVM_NATIVE_BYTES,
                 isInMemory(disk) ? 0 : freeBytes(disk));
-        return room.prefersSharedMemory(neededBytes) ? SHARED_MEMORY : disk;
+        return room.prefersSharedMemory(neededBytes(dataLimit, inCluster)) ? SHARED_MEMORY : disk;
     }
 
     /** Returns the directories where an earlier member may have kept its files. */
