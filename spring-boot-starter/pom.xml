@@ -175,6 +175,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test-autoconfigure</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-web</artifactId>
       <scope>test</scope>
@@ -294,6 +299,47 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- for tests that add them to a class loader, with either version of Spring Boot -->
+                <id>other-caches</id>
+                <phase>process-test-resources</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/other-caches</outputDirectory>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.hibernate.orm</groupId>
+                      <artifactId>hibernate-jcache</artifactId>
+                      <version>${hibernate.oldest.version}</version>
+                      <destFileName>hibernate-jcache-6.jar</destFileName>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.hibernate.orm</groupId>
+                      <artifactId>hibernate-jcache</artifactId>
+                      <version>${hibernate.version}</version>
+                      <destFileName>hibernate-jcache-7.jar</destFileName>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.ehcache</groupId>
+                      <artifactId>ehcache</artifactId>
+                      <version>${ehcache.version}</version>
+                      <classifier>jakarta</classifier>
+                      <destFileName>ehcache.jar</destFileName>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>full</id>
@@ -404,6 +450,11 @@
                 <additionalClasspathDependency>
                   <groupId>org.springframework.boot</groupId>
                   <artifactId>spring-boot-test</artifactId>
+                  <version>${spring-boot.version}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-data-jpa-test</artifactId>
                   <version>${spring-boot.version}</version>
                 </additionalClasspathDependency>
                 <additionalClasspathDependency>

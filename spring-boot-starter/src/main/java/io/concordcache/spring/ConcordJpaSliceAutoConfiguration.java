@@ -1,0 +1,71 @@
+package io.concordcache.spring;
+
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.log.Log;
+import java.util.Objects;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Fallback;
+
+/**
+ * Gives a test slice with JPA, such as {@code @DataJpaTest}, a store if {@code concord.hibernate.enabled=true}. Like the slice's database, the store
+ * is private and in memory, so a test neither needs nor changes the application's cluster. A test that imports {@link ConcordAutoConfiguration} gets
+ * the configured store instead.
+ */
+@AutoConfiguration(
+        after = ConcordAutoConfiguration.class,
+        afterName = {
+            "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration",
+            "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
+        },
+        before = ConcordHibernateAutoConfiguration.class)
+@ConditionalOnBooleanProperty(name = "concord.enabled", matchIfMissing = true)
+@ConditionalOnBooleanProperty(name = "concord.hibernate.enabled")
+@ConditionalOnProperty(
+        name = "spring.cache.jcache.provider",
+        havingValue = "io.concordcache.jcache.ConcordCachingProvider",
+        matchIfMissing = true)
+@ConditionalOnMissingBean(ConcordCacheManager.class)
+public class ConcordJpaSliceAutoConfiguration {
+    /** For Spring. */
+    public ConcordJpaSliceAutoConfiguration() {}
+
+    /** The other properties may name hosts and files that exist only in production. */
+    @Bean
+    ConcordSettings concordSliceSettings(ConfigurableApplicationContext context) {
+        ConcordSettings configured = new ConcordProperties(context.getEnvironment())
+                .settings(loaderOf(context), found -> found.keySet().removeIf(key -> !concernsCaches(key.toString())));
+        return new ConcordSettings(
+                ConcordSettings.defaults().node(),
+                configured.caches(),
+                configured.serializationAllow(),
+                configured.serializationFilter(),
+                configured.singleNodeFilter(),
+                configured.maxDepth(),
+                configured.effective(),
+                configured.application());
+    }
+
+    private static boolean concernsCaches(String key) {
+        return key.startsWith("concord.caches.") || key.startsWith("concord.serialization.");
+    }
+
+    @Bean
+    @Fallback
+    ConcordCacheManager concordSliceCacheManager(ConcordSettings settings, ConfigurableApplicationContext context) {
+        Log.of(ConcordJpaSliceAutoConfiguration.class)
+                .info(
+                        "This test slice has a private store; for the configured one, add @ImportAutoConfiguration(ConcordAutoConfiguration.class)");
+        return ConcordCachingProvider.opening(settings, loaderOf(context));
+    }
+
+    private static ClassLoader loaderOf(ConfigurableApplicationContext context) {
+        return Objects.requireNonNull(context.getClassLoader());
+    }
+}

@@ -1,0 +1,119 @@
+package io.concordcache.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.jcache.ConcordCacheManager;
+import jakarta.persistence.EntityManagerFactory;
+import java.lang.annotation.Annotation;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import net.bytebuddy.ByteBuddy;
+import net.bytebuddy.description.annotation.AnnotationDescription;
+import net.bytebuddy.dynamic.loading.ClassLoadingStrategy;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.test.context.ContextConfiguration;
+import org.springframework.test.context.TestContext;
+import org.springframework.test.context.TestContextManager;
+import org.springframework.test.context.TestPropertySource;
+
+/** Starts the contexts of tests with {@code @DataJpaTest}. */
+@Timeout(120)
+class JpaSliceTest {
+    private static final String ENABLED = "concord.hibernate.enabled=true";
+
+    static class Application {
+        @Bean
+        PersistenceManagedTypes types() {
+            return PersistenceManagedTypes.of(Customers.Customer.class.getName());
+        }
+    }
+
+    @ContextConfiguration(classes = Application.class)
+    @TestPropertySource(
+            properties = {
+                "spring.main.banner-mode=off",
+                "spring.data.jpa.repositories.enabled=false",
+                "spring.jpa.hibernate.ddl-auto=none",
+                "spring.jpa.properties.hibernate.generate_statistics=true"
+            })
+    public static class Slice {}
+
+    @ImportAutoConfiguration(ConcordAutoConfiguration.class)
+    public static class SliceWithConfiguredStore extends Slice {}
+
+    /** Generates the test class, because the annotation's package depends on the version of Spring Boot. */
+    private static void run(Class<?> base, Consumer<ApplicationContext> check, String... properties) throws Exception {
+        String name = "org.springframework.boot."
+                + (Boot.is4() ? "data.jpa.test.autoconfigure" : "test.autoconfigure.orm.jpa") + ".DataJpaTest";
+        Class<?> test = new ByteBuddy()
+                .subclass(base)
+                .annotateType(
+                        AnnotationDescription.Builder.ofType(Class.forName(name).asSubclass(Annotation.class))
+                                .defineArray("properties", properties)
+                                .define("showSql", false)
+                                .build())
+                .make()
+                .load(base.getClassLoader(), ClassLoadingStrategy.Default.WRAPPER_PERSISTENT)
+                .getLoaded();
+        ContextLoaders.call(test.getClassLoader(), () -> {
+            TestContext context = new TestContextManager(test).getTestContext();
+            try {
+                check.accept(context.getApplicationContext());
+                return context;
+            } finally {
+                context.markApplicationContextDirty(null);
+            }
+        });
+    }
+
+    private static long hits(ApplicationContext context) {
+        Customers.populate(context.getBean(DataSource.class), "Ada");
+        Customers customers = new Customers(context.getBean(EntityManagerFactory.class));
+        assertThat(customers.name()).isEqualTo(customers.name());
+        return customers.statistics().getSecondLevelCacheHitCount();
+    }
+
+    @Test
+    void theSliceCachesInAPrivateStoreUnlessItImportsTheConfiguredOne(@TempDir Path directory) throws Exception {
+        try (Server server = new Server(directory)) {
+            String servers = "concord.servers=" + server.address();
+            run(
+                    Slice.class,
+                    context -> {
+                        assertThat(hits(context)).isEqualTo(1);
+                        assertThat(context.getBean(ConcordCacheManager.class)
+                                        .store()
+                                        .caches())
+                                .anyMatch(cache -> cache.definition().maxEntries() == 77);
+                    },
+                    ENABLED,
+                    servers,
+                    "concord.caches.default.max-entries=77");
+            assertThat(server.store().caches()).isEmpty();
+
+            run(
+                    SliceWithConfiguredStore.class,
+                    context -> assertThat(hits(context)).isEqualTo(1),
+                    ENABLED,
+                    servers);
+            assertThat(server.store().caches()).isNotEmpty();
+        }
+    }
+
+    @Test
+    void withoutBothSettingsTheSliceHasNoStore() throws Exception {
+        Consumer<ApplicationContext> isUncached = context -> {
+            assertThat(hits(context)).isZero();
+            assertThat(context.getBeanDefinitionNames()).noneMatch(name -> name.startsWith("concord"));
+        };
+        run(Slice.class, isUncached);
+        run(Slice.class, isUncached, ENABLED, "concord.enabled=false");
+    }
+}
