@@ -7,6 +7,7 @@ import io.concordcache.hibernate.config.RegionSettings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
@@ -85,6 +86,43 @@ public final class RegionFactorySelector implements ServiceContributor {
                 builder.applySetting(JCACHE_PROVIDER, providers.get(0));
             }
         }
+        if (factory == null
+                && requestsCache(settings)
+                && otherFactories(services).equals(List.of(BootInternals.JCACHE))) {
+            factory = BootInternals.JCACHE; // Hibernate's choice without this module
+        }
+        if (factory != null && (!disablesCache(settings) || requestsCache(settings))) {
+            offerToReplaceJCache(factory, settings, services);
+        }
+    }
+
+    private static void offerToReplaceJCache(Object factory, Map<String, Object> settings, ServiceRegistry services) {
+        Class<?> type = BootInternals.jcacheFactory(factory, services);
+        if (type == null) {
+            return;
+        }
+        ClassLoaderService classes = services.requireService(ClassLoaderService.class);
+        for (ApplicationProperties application : classes.loadJavaServices(ApplicationProperties.class)) {
+            application.replaceJCache(
+                    settings,
+                    new ApplicationProperties.JCacheFactory(
+                            type,
+                            !otherJCacheProviders(services).isEmpty(),
+                            classes.workWithClassLoader(loader -> loader),
+                            name -> Optional.ofNullable(classes.locateResource(name))));
+        }
+    }
+
+    /** Returns the class names of the registered region factories besides Concord's. */
+    private static List<String> otherFactories(ServiceRegistry services) {
+        return services
+                .requireService(StrategySelector.class)
+                .getRegisteredStrategyImplementors(RegionFactory.class)
+                .stream()
+                .map(Class::getName)
+                .filter(name -> !name.equals(ConcordRegionFactory.class.getName()))
+                .distinct()
+                .toList();
     }
 
     /** Returns whether the session factory names no store, has no other cache, and has not disabled caching. */
@@ -126,15 +164,7 @@ public final class RegionFactorySelector implements ServiceContributor {
         if (namesStore(settings)) {
             return ConcordRegionFactory.class.getName();
         }
-        List<String> others =
-                services
-                        .requireService(StrategySelector.class)
-                        .getRegisteredStrategyImplementors(RegionFactory.class)
-                        .stream()
-                        .map(Class::getName)
-                        .filter(name -> !name.equals(ConcordRegionFactory.class.getName()))
-                        .distinct()
-                        .toList();
+        List<String> others = otherFactories(services);
         if (others.isEmpty()) {
             boolean isOptIn = services.requireService(ClassLoaderService.class).locateResource(OPT_IN) != null;
             return isOptIn ? NO_CACHE : null;

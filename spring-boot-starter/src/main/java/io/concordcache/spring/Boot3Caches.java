@@ -17,7 +17,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(JCacheManagerCustomizer.class)
 class Boot3Caches {
-    @Bean
+    @Bean(EarlyStoreStarter.BEAN)
     static EarlyStoreStarter concordStoreStart(ConfigurableEnvironment environment) {
         return new EarlyStoreStarter(environment, JCachePropertiesCustomizer.class);
     }

@@ -5,7 +5,6 @@ import io.concordcache.hibernate.config.ApplicationProperties;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.spring.cache.ReplicaSettings;
-import java.util.Locale;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -25,9 +24,6 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration(after = ConcordAutoConfiguration.class)
 @ConditionalOnBean(ConcordCacheManager.class)
 public class ConcordHibernateAutoConfiguration {
-    private static final String FACTORY = "hibernate.cache.region.factory_class";
-    private static final String SETTINGS = "hibernate.cache.concord.";
-
     /** For Spring. */
     public ConcordHibernateAutoConfiguration() {}
 
@@ -39,29 +35,22 @@ public class ConcordHibernateAutoConfiguration {
 
     @Bean(HibernateContexts.CUSTOMIZER)
     ApplicationProperties concordHibernateCache(
-            Environment environment,
+            ConfigurableApplicationContext context,
             ObjectProvider<ConcordCacheManager> managers,
             ObjectProvider<ConcordSettings> settings) {
+        Environment environment = context.getEnvironment();
         boolean isWanted = environment.getProperty("concord.hibernate.enabled", Boolean.class, false);
         ReplicaSettings replicas = ReplicaSettings.of(environment);
         return properties -> {
-            if (replicas.isExplicit()) {
-                properties.putIfAbsent(SETTINGS + "replica-lag", replicas.lag().toMillis() + "ms");
-            }
+            HibernateContexts.identify(context, properties);
+            HibernateStoreProperties.addReplicaLag(properties, replicas);
             ConcordCacheManager manager = isWanted ? managers.getIfAvailable() : null;
-            if (manager == null
-                    || properties.containsKey(SETTINGS + "uri")
-                    || properties.containsKey(SETTINGS + "store")) {
+            if (manager == null || HibernateStoreProperties.namesStore(properties)) {
                 return; // disabled, or the application names its own store
             }
-            properties.putIfAbsent(FACTORY, ConcordRegionFactory.class.getName());
-            properties.put(SETTINGS + "store", manager);
-            settings.ifAvailable(of -> {
-                properties.putIfAbsent(
-                        SETTINGS + "serialization-filter",
-                        of.filterMode().name().toLowerCase(Locale.ROOT));
-                properties.putIfAbsent(SETTINGS + "serialization-allow", String.join(",", of.serializationAllow()));
-            });
+            properties.putIfAbsent(HibernateStoreProperties.FACTORY, ConcordRegionFactory.class.getName());
+            properties.put(HibernateStoreProperties.STORE, manager);
+            settings.ifAvailable(of -> HibernateStoreProperties.addClassFilter(properties, of));
         };
     }
 

@@ -3,8 +3,10 @@ package io.concordcache.spring;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.config.ConcordSettings;
+import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +22,12 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * known, unless a bean customizes the settings.
  */
 final class EarlyStoreStarter implements BeanFactoryPostProcessor, DisposableBean {
+    static final String BEAN = "concordStoreStart";
+
     private final ConfigurableEnvironment environment;
     private final Class<?> customizer;
     private final AtomicReference<@Nullable ConcordCacheManager> begun = new AtomicReference<>();
+    private final List<ConcordCacheManager> spares = new CopyOnWriteArrayList<>();
     private ClassLoader loader = EarlyStoreStarter.class.getClassLoader();
     private @Nullable ConcordSettings early;
 
@@ -60,9 +65,17 @@ final class EarlyStoreStarter implements BeanFactoryPostProcessor, DisposableBea
         return known == null ? ConcordCachingProvider.opening(settings, loader) : known;
     }
 
-    /** Closes a manager that was never handed out, as after the failure of another bean. */
+    /** Returns another manager on a store that is not private. It depends on no bean, and closes with the context. Blocks until the store is ready. */
+    ConcordCacheManager spareManager(ConcordSettings settings) {
+        ConcordCacheManager spare = ConcordCachingProvider.open(settings, loader);
+        spares.add(spare);
+        return spare;
+    }
+
+    /** Closes the spare managers, and one that was never handed out, as after the failure of another bean. */
     @Override
     public void destroy() {
+        spares.forEach(ConcordCacheManager::close);
         ConcordCacheManager left = begun.getAndSet(null);
         if (left != null) {
             left.close();

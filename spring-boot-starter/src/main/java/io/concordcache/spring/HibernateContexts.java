@@ -1,5 +1,6 @@
 package io.concordcache.spring;
 
+import io.concordcache.hibernate.compat.BootInternals;
 import io.concordcache.hibernate.config.ApplicationProperties;
 import io.concordcache.raft.log.Log;
 import java.util.List;
@@ -12,10 +13,11 @@ import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.util.ClassUtils;
 
 /**
  * Applies {@code concord.hibernate.enabled} to session factories that the application builds itself, which Spring
- * Boot's customizers do not reach. Such a factory belongs to the context that its thread is starting, or else to the
+ * Boot's customizers do not reach, and the {@link JCacheSubstitution} to all. Such a factory belongs to the context that its thread is starting, or else to the
  * only active one. Contexts without Concord are tracked too, so that they never get another's store. Thread-safe; not
  * API.
  */
@@ -23,6 +25,11 @@ public final class HibernateContexts
         implements ApplicationProperties, ApplicationContextInitializer<ConfigurableApplicationContext> {
     /** The name of the bean that applies the setting. */
     static final String CUSTOMIZER = "concordHibernateCache";
+
+    /** The Hibernate property that holds the {@link Owner} of a session factory that Spring Boot builds. */
+    private static final String OWNER = "io.concordcache.spring.context";
+
+    private record Owner(ConfigurableApplicationContext context) {}
 
     /** The thread that is starting each context; null once it has started. Guarded by itself. */
     private static final Map<ConfigurableApplicationContext, @Nullable Thread> CONTEXTS = new WeakHashMap<>();
@@ -68,6 +75,28 @@ public final class HibernateContexts
             }
             warn("the cache manager depends on it");
         }
+    }
+
+    /** Records the context for {@link #replaceJCache}, because Spring Boot may build the factory on another thread. */
+    static void identify(ConfigurableApplicationContext context, Map<String, Object> properties) {
+        if (ClassUtils.isPresent(BootInternals.JCACHE, context.getClassLoader())) {
+            properties.put(OWNER, new Owner(context));
+        }
+    }
+
+    @Override
+    public void replaceJCache(Map<String, Object> properties, JCacheFactory factory) {
+        List<ConfigurableApplicationContext> contexts =
+                properties.get(OWNER) instanceof Owner owner ? List.of(owner.context) : candidates();
+        JCacheTarget target =
+                contexts.stream().anyMatch(HibernateContexts::hasStarter) ? JCacheTarget.of(properties, factory) : null;
+        if (target != null) {
+            new JCacheSubstitution(properties, factory.type(), target).apply(contexts);
+        }
+    }
+
+    private static boolean hasStarter(ConfigurableApplicationContext context) {
+        return context.getEnvironment().getProperty("concord.enabled", Boolean.class, true);
     }
 
     private static List<ConfigurableApplicationContext> candidates() {

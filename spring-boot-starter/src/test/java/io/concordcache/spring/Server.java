@@ -16,14 +16,18 @@ final class Server implements AutoCloseable {
     private final CacheStore store;
 
     Server(Path directory) throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
+        address = freeAddress();
         store = provider.getCacheManager(
                         URI.create("concord:local?members=" + address + "&durability=disk&directory=" + directory),
                         null)
                 .unwrap(StoreHolder.class)
                 .store();
+    }
+
+    static String freeAddress() throws IOException {
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return "127.0.0.1:" + free.getLocalPort();
+        }
     }
 
     CacheStore store() {

@@ -37,6 +37,12 @@ public record RegionConfiguration(DefinitionRequest request, long nearEntries, L
         CacheDefinition definition = CacheResolver.merge(
                 hibernate.definition(qualified, name, kind),
                 CacheResolver.specifiedBy(CacheResolver.Source.APPLICATION, store, cacheName, alias));
+        InheritedLimits inherited = hibernate.inherited();
+        if (inherited != null && !isTimestamps) {
+            for (CacheDefinition limits : inherited.of(qualified)) {
+                definition = CacheResolver.merge(definition, limits);
+            }
+        }
         if (hibernate.onUnavailable() == LockFailurePolicy.DEGRADE
                 && !isTimestamps
                 && definition.expiry().equals(ExpiryRule.ETERNAL)) {

@@ -55,6 +55,7 @@ import org.jspecify.annotations.Nullable;
  * @param filter the deserialization filter mode; null to use that of the store's settings
  * @param allowedClasses patterns of classes allowed in values, in addition to the entities' attribute types
  * @param perRegion the unparsed per-region settings, without the prefix
+ * @param inherited the bounds and TTLs of a replaced region factory; null if there is none
  */
 public record RegionSettings(
         URI uri,
@@ -74,7 +75,8 @@ public record RegionSettings(
         Transactional transactional,
         @Nullable FilterMode filter,
         List<String> allowedClasses,
-        Map<String, String> perRegion) {
+        Map<String, String> perRegion,
+        @Nullable InheritedLimits inherited) {
 
     /** The values of {@code missing-region}. */
     public enum MissingRegion {
@@ -219,7 +221,8 @@ public record RegionSettings(
                         List.of(),
                         RegionSettings::list,
                         "class names, com.acme.* or com.acme.**, separated by commas"),
-                ofRegions);
+                ofRegions,
+                all.get(InheritedLimits.PROPERTY) instanceof InheritedLimits limits ? limits : null);
         ofRegions.keySet().forEach(key -> settings.check(key));
         return settings;
     }

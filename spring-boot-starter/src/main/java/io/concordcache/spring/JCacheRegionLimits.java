@@ -1,0 +1,80 @@
+package io.concordcache.spring;
+
+import io.concordcache.hibernate.config.InheritedLimits;
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.raft.config.CacheResolver;
+import io.concordcache.raft.config.CacheResolver.Source;
+import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.store.ExpiryAttribute;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** Gives each region the bounds and TTL of the JCache cache that {@code hibernate-jcache} would have used for it. Thread-safe. */
+final class JCacheRegionLimits implements InheritedLimits {
+    private final List<ConcordCacheManager> managers;
+    private final List<ConcordSettings> settings;
+
+    /** @param managers those in which the application's code may have created the caches */
+    JCacheRegionLimits(List<ConcordCacheManager> managers, List<ConcordSettings> settings) {
+        this.managers = managers;
+        this.settings = settings;
+    }
+
+    @Override
+    public List<CacheDefinition> of(String region) {
+        List<CacheDefinition> limits = new ArrayList<>();
+        for (ConcordCacheManager manager : managers) {
+            CacheInfo cache = manager.isClosed() ? null : manager.store().cache(region);
+            if (cache != null) {
+                limits.add(setByCode(cache.definition()));
+            }
+        }
+        settings.forEach(each -> limits.add(setBy(each, region)));
+        return limits;
+    }
+
+    /** Leaves out the partitioning, which regions do not support. */
+    private static CacheDefinition setBy(ConcordSettings settings, String region) {
+        CacheDefinition specified = CacheResolver.specifiedBy(Source.APPLICATION, settings, region);
+        CacheDefinition limits = CacheDefinition.named(region);
+        for (CacheProperty property : CacheProperty.values()) {
+            limits = property.copy(specified, limits);
+        }
+        return limits;
+    }
+
+    /** The values rank as settings, so that those of the finished migration can replace them. A region's entry expires after its last write. */
+    private static CacheDefinition setByCode(CacheDefinition cache) {
+        Expiry expiry = cache.expiry().onCreation();
+        ExpiryRule rule =
+                expiry.equals(Expiry.ETERNAL) ? ExpiryRule.ETERNAL : new ExpiryRule(expiry, Expiry.UNCHANGED, expiry);
+        CacheDefinition limits =
+                new CacheDefinition(cache.name(), rule, cache.maxEntries(), cache.maxBytes(), new TreeMap<>());
+        for (CacheProperty property : CacheProperty.values()) {
+            if (property == CacheProperty.TIME_TO_LIVE && !ExpiryAttribute.isByRule(cache)) {
+                Log.of(JCacheRegionLimits.class)
+                        .warn(
+                                "Region {} cannot use the custom ExpiryPolicy of its JCache cache; set hibernate.cache.concord.{}.time-to-live instead",
+                                cache.name(),
+                                cache.name());
+            } else if (isSetByCode(property, cache)) {
+                limits = Source.APPLICATION.markByName(property, limits, "JCache configuration");
+            }
+        }
+        return limits;
+    }
+
+    private static boolean isSetByCode(CacheProperty property, CacheDefinition cache) {
+        String origin = property.origin(cache);
+        return origin != null
+                && origin.startsWith(Objects.requireNonNull(property.origin(Source.CODE.mark(property, cache))));
+    }
+}
