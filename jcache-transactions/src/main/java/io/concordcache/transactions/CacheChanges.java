@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /** One transaction's removals from one open cache, and the values that wait for its commit. Keys are {@link CacheAccess#id}s. Not thread-safe. */
@@ -35,13 +34,8 @@ final class CacheChanges {
     /** An annotation's put, which is stored unless somebody else has changed the key after the timestamp. */
     private record GuardedPut(@Override PendingValue value, long stamp) implements Value {}
 
-    /** A direct put that is stored at the commit in any case. It has no pending value if it was not storable at the call. */
-    private record DeferredPut(
-            Object key, Object original, @Override @Nullable PendingValue value, long sequence) implements Value {
-        Object toStore() {
-            return Objects.requireNonNullElse(value == null ? null : value.toStore(), original);
-        }
-    }
+    /** A direct put that is stored at the commit in any case, and as it is then, as by Spring's decorator. */
+    private record DeferredPut(Object key, Object object, long sequence) implements Value {}
 
     /** A direct put that is in the cache. */
     private record StoredPut() implements Value {}
@@ -100,7 +94,7 @@ final class CacheChanges {
         if (own instanceof GuardedPut put) {
             found = put.value.toRead();
         } else if (own instanceof DeferredPut put) {
-            found = put.toStore();
+            found = put.object;
         } else if (own instanceof Loaded loaded) {
             found = loaded.ageMillis() < loaded.ttlMillis && loaded.isCurrent.getAsBoolean()
                     ? loaded.value.toRead()
@@ -157,13 +151,7 @@ final class CacheChanges {
     }
 
     void putAtCommit(Object key, Object value, long sequence) {
-        PendingValue pending = null;
-        try {
-            pending = new PendingValue(value, PendingValue.Origin.DIRECT_PUT, access, contexts);
-        } catch (CacheException | ClassCastException e) {
-            // the put after the commit reports it
-        }
-        values.put(access.id(key), new DeferredPut(key, value, pending, sequence));
+        values.put(access.id(key), new DeferredPut(key, value, sequence));
     }
 
     void recordStored(Object key) {
@@ -286,7 +274,7 @@ final class CacheChanges {
         values.forEach((id, own) -> {
             if (own instanceof DeferredPut put) {
                 try {
-                    var unused = target.put(put.key, put.toStore());
+                    var unused = target.put(put.key, put.object);
                 } catch (RuntimeException e) {
                     onFailure.accept(put.key, e);
                 }

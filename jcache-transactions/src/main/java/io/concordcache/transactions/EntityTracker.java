@@ -7,9 +7,9 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,33 +40,69 @@ final class EntityTracker {
         }
     }
 
+    /** As in {@link ObjectLayout}. */
+    private enum Kind {
+        STATE,
+        GENERATED,
+        UNMAPPED
+    }
+
     /** Some direct parts of one object, and their earlier states. */
     private static final class Node {
+        final Kind kind;
         final @Nullable Owner owner;
         final Supplier<@Nullable List<@Nullable Object>> reader;
-        final @Nullable List<@Nullable Object> recorded;
+
+        /** Null for a lazy association that is not loaded. */
+        @Nullable
+        List<@Nullable Object> recorded;
 
         @Nullable
         List<@Nullable Object> beforeFlush;
 
-        Node(@Nullable Owner owner, Supplier<@Nullable List<@Nullable Object>> reader) {
+        Node(Kind kind, @Nullable Owner owner, Supplier<@Nullable List<@Nullable Object>> reader) {
+            this.kind = kind;
             this.owner = owner;
             this.reader = reader;
             this.recorded = reader.get();
         }
+
+        /** Returns whether the last flush explains this state, so that its owner is managed even if no context says so. */
+        boolean isFlushedTo(List<@Nullable Object> now) {
+            return beforeFlush != null
+                    && !areSame(beforeFlush, now)
+                    && switch (kind) {
+                        case GENERATED -> true;
+                        case STATE -> owner != null && owner.latest == Status.UNKNOWN;
+                        case UNMAPPED -> areSame(recorded, beforeFlush); // by a lifecycle callback
+                    };
+        }
     }
 
-    private static final int NODE_BYTES = 100;
+    private static final int NODE_BYTES = 120;
+
+    /** What an unmapped field has before anybody sets it, apart from null. */
+    private static final List<Object> DEFAULTS = List.of(false, 0, 0L, 0.0, "", List.of(), Set.of(), Map.of());
 
     private final PersistenceContexts contexts;
+    private final long maxNodes;
     private final List<Node> nodes = new ArrayList<>();
     private final List<Owner> owners = new ArrayList<>();
-    private final Set<Node> generated = new HashSet<>();
+
+    // An object that an entity shares with another part of the value is recorded for both.
+    private final Set<Object> owned = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Object> others = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** The owners in associations that were loaded after the call. Their original state is unknown, so they count as changed. */
+    private final Set<Owner> loadedLater = new HashSet<>();
+
+    private boolean hasLoaded;
     private boolean isComplete = true;
     private boolean isFlushing;
 
-    private EntityTracker(PersistenceContexts contexts) {
+    private EntityTracker(PersistenceContexts contexts, long maxNodes) {
         this.contexts = contexts;
+        this.maxNodes = maxNodes;
     }
 
     /**
@@ -75,28 +111,33 @@ final class EntityTracker {
      * @param maxNodes bounds the work for a value with references that are not stored, such as an ignored JSON property
      */
     static @Nullable EntityTracker of(Object value, PersistenceContexts contexts, long maxNodes) {
-        EntityTracker tracker = new EntityTracker(contexts);
-        try {
-            tracker.recordGraph(value, maxNodes);
-        } catch (RuntimeException | LinkageError e) {
-            tracker.isComplete = false; // a closed module or a missing class
-        }
+        EntityTracker tracker = new EntityTracker(contexts, maxNodes);
+        tracker.attempt(() -> tracker.recordGraph(new Node(Kind.STATE, null, () -> List.of(value))));
         return tracker.isComplete && tracker.owners.isEmpty() ? null : tracker;
     }
 
-    private void recordGraph(Object value, long maxNodes) {
-        // An object that an entity shares with another part of the value is recorded for both.
-        Set<Object> owned = Collections.newSetFromMap(new IdentityHashMap<>());
-        Set<Object> others = Collections.newSetFromMap(new IdentityHashMap<>());
-        nodes.add(new Node(null, () -> List.of(value)));
-        for (int i = 0; i < nodes.size() && isComplete; i++) {
-            Node node = nodes.get(i);
-            for (Object part : node.recorded == null ? List.of() : node.recorded) {
-                if (part != null && !ObjectParts.isValue(part) && (node.owner == null ? others : owned).add(part)) {
-                    recordObject(part, node.owner);
-                }
-            }
+    private void attempt(Runnable inspection) {
+        try {
+            inspection.run();
+        } catch (RuntimeException | LinkageError e) {
+            isComplete = false; // a closed module, a missing class, or a change by another thread
+        }
+    }
+
+    private void recordGraph(Node root) {
+        int next = nodes.size();
+        recordParts(root);
+        while (next < nodes.size() && isComplete) {
+            recordParts(nodes.get(next++));
             isComplete = nodes.size() <= maxNodes;
+        }
+    }
+
+    private void recordParts(Node node) {
+        for (Object part : node.recorded == null ? List.of() : node.recorded) {
+            if (part != null && !ObjectParts.isValue(part) && (node.owner == null ? others : owned).add(part)) {
+                recordObject(part, node.owner);
+            }
         }
     }
 
@@ -109,23 +150,31 @@ final class EntityTracker {
             Status status = contexts.statusOf(object);
             if (layout.isEntity() || status != Status.UNKNOWN) {
                 owner = newOwner(object, status);
+                owned.add(object);
+                others.add(object);
             }
             if (!layout.generated().isEmpty()) {
-                Node node = new Node(owner, () -> ObjectParts.read(object, layout.generated()));
-                nodes.add(node);
-                generated.add(node);
+                nodes.add(new Node(Kind.GENERATED, owner, () -> ObjectParts.read(object, layout.generated())));
             }
-            if (!layout.unmapped().isEmpty()) { // a lifecycle callback may set them
-                nodes.add(
-                        new Node(newOwner(null, Status.UNMANAGED), () -> ObjectParts.read(object, layout.unmapped())));
-            }
+            layout.unmapped().forEach(field -> recordUnmapped(() -> ObjectParts.read(object, List.of(field))));
         }
-        nodes.add(new Node(owner, () -> ObjectParts.of(object)));
+        nodes.add(new Node(Kind.STATE, owner, () -> ObjectParts.of(object)));
+    }
+
+    private void recordUnmapped(Supplier<List<@Nullable Object>> field) {
+        Owner owner = newOwner(null, Status.UNMANAGED);
+        nodes.add(new Node(Kind.UNMAPPED, owner, field::get));
+        if (hasLoaded && field.get().stream().allMatch(value -> value == null || DEFAULTS.contains(value))) {
+            loadedLater.remove(owner);
+        }
     }
 
     private Owner newOwner(@Nullable Object entity, Status status) {
         Owner owner = new Owner(entity, status);
         owners.add(owner);
+        if (hasLoaded) {
+            loadedLater.add(owner);
+        }
         return owner;
     }
 
@@ -136,72 +185,81 @@ final class EntityTracker {
 
     /** Call on the transaction's thread, before its last flush. */
     void beforeCommit() {
-        updateStatuses();
-        isFlushing = true;
-        try {
+        attempt(() -> {
+            update();
             nodes.forEach(node -> node.beforeFlush =
                     node.owner == null || node.owner.latest == Status.MANAGED ? null : node.reader.get());
-        } catch (RuntimeException e) {
-            isComplete = false;
-        }
+        });
+        isFlushing = true;
     }
 
-    private void updateStatuses() {
+    /** Asks for the statuses again, and records the associations that have been loaded. */
+    private void update() {
         for (Owner owner : owners) {
             if (owner.entity != null) {
                 owner.latest = contexts.statusOf(owner.entity);
             }
         }
+        for (Node lazy : nodes.stream().filter(node -> node.recorded == null).toList()) {
+            lazy.recorded = lazy.reader.get();
+            if (lazy.recorded != null) {
+                hasLoaded = true;
+                recordGraph(lazy);
+            }
+        }
     }
 
     Set<Change> changes() {
+        Set<Change> changes = EnumSet.noneOf(Change.class);
         if (!isFlushing) {
-            updateStatuses();
+            attempt(this::update);
         }
-        try {
-            return isComplete ? compare() : EnumSet.of(Change.UNCERTAIN);
-        } catch (RuntimeException e) {
-            return EnumSet.of(Change.UNCERTAIN); // another thread is changing the value
-        }
+        attempt(() -> compare(changes));
+        return isComplete ? changes : EnumSet.of(Change.UNCERTAIN);
     }
 
-    private Set<Change> compare() {
-        Set<Change> changes = EnumSet.noneOf(Change.class);
-        Set<Owner> changed = new HashSet<>();
+    private void compare(Set<Change> changes) {
+        if (hasLoaded) {
+            changes.add(Change.MANAGED);
+        }
+        Set<Owner> changed = new HashSet<>(loadedLater);
         Set<Owner> flushed = new HashSet<>();
         for (Node node : nodes) {
             List<@Nullable Object> now = node.reader.get();
-            if (now == null || (node.recorded != null && areSame(node.recorded, now))) {
+            if (now == null || areSame(node.recorded, now)) {
                 continue;
             }
-            if (node.recorded == null) {
-                changes.add(Change.MANAGED);
-            } else if (node.owner == null) {
+            if (node.owner == null) {
                 changes.add(Change.OTHER);
-            } else if (node.beforeFlush != null && !areSame(node.beforeFlush, now)) {
-                flushed.add(node.owner); // so it is managed, even if its context is not visible
-                changed.add(node.owner);
-            } else if (generated.contains(node) && node.owner.initial != Status.UNMANAGED && !now.contains(null)) {
+            } else if (node.isFlushedTo(now)) {
+                flushed.add(node.owner);
+                changes.add(Change.MANAGED);
+            } else if (node.kind == Kind.GENERATED && node.owner.initial != Status.UNMANAGED && !now.contains(null)) {
                 changes.add(Change.MANAGED); // by an earlier flush
             } else {
                 changed.add(node.owner);
             }
         }
+        changed.removeAll(flushed);
         for (Owner owner : changed) {
             changes.add(
-                    owner.latest == Status.MANAGED || flushed.contains(owner)
+                    owner.latest == Status.MANAGED
                             ? Change.MANAGED
                             : owner.initial == Status.UNMANAGED ? Change.OTHER : Change.UNCERTAIN);
         }
-        return changes;
     }
 
     @SuppressWarnings("ReferenceEquality") // the state of other parts has its own nodes
-    private static boolean areSame(List<@Nullable Object> before, List<@Nullable Object> now) {
-        return before.size() == now.size()
-                && IntStream.range(0, now.size()).allMatch(i -> {
-                    Object part = before.get(i);
-                    return part == now.get(i) || (part != null && ObjectParts.isValue(part) && part.equals(now.get(i)));
-                });
+    private static boolean areSame(@Nullable List<@Nullable Object> before, List<@Nullable Object> now) {
+        if (before == null || before.size() != now.size()) {
+            return false;
+        }
+        for (int i = 0; i < now.size(); i++) {
+            Object part = before.get(i);
+            if (part != now.get(i) && !(part != null && ObjectParts.isValue(part) && part.equals(now.get(i)))) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.transactions;
 
+import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -14,13 +15,28 @@ import java.util.stream.Stream;
 /**
  * The fields that hold the state of an application's class. Knows JPA and Hibernate by name, since neither is a dependency.
  *
- * @param generated an entity's id and version, which only its persistence provider sets
- * @param unmapped the fields with {@code @Transient}, which are cached but not flushed
+ * @param generated the fields that a flush sets: id, version and audit data
+ * @param unmapped the fields that are cached but never flushed
  * @param state the other fields
  * @param isJdkContainer whether it inherits its elements from a collection or map of the JDK
  */
 record ObjectLayout(
         boolean isEntity, boolean isJdkContainer, List<Field> generated, List<Field> unmapped, List<Field> state) {
+    private static final Set<String> GENERATED = Set.of(
+            "Version",
+            "GeneratedValue",
+            "Generated",
+            "CreationTimestamp",
+            "UpdateTimestamp",
+            "CurrentTimestamp",
+            "CreatedDate",
+            "CreatedBy",
+            "LastModifiedDate",
+            "LastModifiedBy");
+    private static final Set<String> UNMAPPED = Set.of("Transient", "Formula");
+    private static final Set<String> PACKAGES =
+            Set.of("jakarta.persistence", "org.hibernate.annotations", "org.springframework.data.annotation");
+
     private static final ClassValue<ObjectLayout> LAYOUTS = new ClassValue<>() {
         @Override
         protected ObjectLayout computeValue(Class<?> type) {
@@ -42,7 +58,7 @@ record ObjectLayout(
         List<Field> generated = new ArrayList<>();
         List<Field> unmapped = new ArrayList<>();
         List<Field> state = new ArrayList<>();
-        boolean isEntity = has(type, "Entity");
+        boolean isEntity = has(type, Set.of("Entity"));
         boolean writesItself = !isEntity && declares(type, Set.of("writeObject", "writeReplace", "writeExternal"));
         Class<?> owner = type;
         for (; !isJdk(owner); owner = Objects.requireNonNull(owner.getSuperclass())) {
@@ -52,9 +68,7 @@ record ObjectLayout(
                         && (writesItself || !Modifier.isTransient(modifiers))
                         && !field.getName().startsWith("$$_hibernate_")) {
                     field.setAccessible(true);
-                    (has(field, "Version") || has(field, "GeneratedValue")
-                                    ? generated
-                                    : has(field, "Transient") ? unmapped : state)
+                    (propertyHas(field, GENERATED) ? generated : propertyHas(field, UNMAPPED) ? unmapped : state)
                             .add(field);
                 }
             }
@@ -72,8 +86,18 @@ record ObjectLayout(
                         || declares(Objects.requireNonNull(type.getSuperclass()), methods));
     }
 
-    private static boolean has(AnnotatedElement element, String annotation) {
+    private static boolean propertyHas(Field field, Set<String> annotations) {
+        return has(field, annotations)
+                || Stream.of(field.getDeclaringClass().getDeclaredMethods())
+                        .filter(getter -> Stream.of("get", "is", "")
+                                .anyMatch(prefix -> getter.getName().equalsIgnoreCase(prefix + field.getName())))
+                        .anyMatch(getter -> has(getter, annotations));
+    }
+
+    private static boolean has(AnnotatedElement element, Set<String> annotations) {
         return Stream.of(element.getAnnotations())
-                .anyMatch(each -> each.annotationType().getName().equals("jakarta.persistence." + annotation));
+                .map(Annotation::annotationType)
+                .anyMatch(
+                        type -> PACKAGES.contains(type.getPackageName()) && annotations.contains(type.getSimpleName()));
     }
 }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Date;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -42,7 +43,7 @@ final class ObjectParts {
             Locale.class,
             Class.class);
 
-    /** A copy of primitive data. */
+    /** A copy of data without parts. */
     private record Content(Object array) {
         @Override
         public boolean equals(@Nullable Object other) {
@@ -130,6 +131,9 @@ final class ObjectParts {
     private static List<@Nullable Object> ofJdk(Object object) {
         if (object instanceof Optional<?> optional) {
             return Collections.singletonList(optional.orElse(null));
+        }
+        if (object instanceof Date date) {
+            return List.of(new Content(new Object[] {date.clone()}));
         }
         if (object instanceof Map.Entry<?, ?> entry) {
             return Arrays.asList(entry.getKey(), entry.getValue());

@@ -235,7 +235,7 @@ final class SpringCache extends JCacheCache {
     @Override
     public void put(Object key, @Nullable Object value) {
         CacheTransaction transaction = transaction();
-        if (transaction != null && transactions.isAnnotationPut()) {
+        if (transaction != null && transactions.isAnnotationPut(getName())) {
             putGuarded(key, value, transaction);
             return;
         }
@@ -284,7 +284,7 @@ final class SpringCache extends JCacheCache {
         if (own != null && own.value() != null) {
             return toValueWrapper(own.value());
         }
-        if (own != null && (transactions.guardsDirectPuts() || transactions.isAnnotationPut())) {
+        if (own != null && (transactions.guardsDirectPuts() || transactions.isAnnotationPut(getName()))) {
             put(key, value);
             return null;
         }

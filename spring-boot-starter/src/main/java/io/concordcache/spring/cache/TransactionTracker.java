@@ -108,9 +108,7 @@ final class TransactionTracker {
     }
 
     /** Returns whether the caller's put is that of an annotation which has no {@link InvocationCacheView}. */
-    boolean isAnnotationPut() {
-        return AnnotationPuts.isMarked()
-                || InvocationScope.isHandlingJsr107()
-                || (guards.hasOtherInterceptor() && AnnotationPuts.isCalledBySpring());
+    boolean isAnnotationPut(String cache) {
+        return AnnotationPuts.isMarked() || InvocationScope.isHandlingJsr107() || guards.isOtherInterceptorsPut(cache);
     }
 }

@@ -31,7 +31,7 @@ public final class AnnotationPuts {
     /**
      * Looks for Spring's {@code doPut} on the stack. Only for an interceptor that cannot be replaced, which would otherwise publish uncommitted values.
      */
-    public static boolean isCalledBySpring() {
+    static boolean isCalledBySpring() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.limit(CALLER_FRAMES)
                         .anyMatch(frame -> frame.getMethodName().equals("doPut")

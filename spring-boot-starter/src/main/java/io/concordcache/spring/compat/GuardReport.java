@@ -6,7 +6,11 @@ import io.concordcache.raft.log.Log;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.AbstractGenericPointcutAdvisor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.cache.Cache;
@@ -23,6 +27,7 @@ public final class GuardReport {
             " a slow load can overwrite an eviction, a crash after a commit can leave an old value, and an outage fails cached methods. ";
 
     private final Set<Class<?>> reportedCaches = ConcurrentHashMap.newKeySet();
+    private final Set<String> checkedCaches = ConcurrentHashMap.newKeySet();
     private volatile boolean hasOtherInterceptor;
 
     // Guarded by this.
@@ -32,9 +37,23 @@ public final class GuardReport {
     /** Creates the report of one application. */
     public GuardReport() {}
 
-    /** Returns whether annotations may be handled by an interceptor that is not a {@link Guard}. */
-    public boolean hasOtherInterceptor() {
-        return hasOtherInterceptor;
+    /**
+     * Returns whether the caller's put in a transaction comes from an interceptor that is not a {@link Guard}. Unless one is known, only the first such put of
+     * each cache is checked, to find an interceptor that is not a bean.
+     */
+    public boolean isOtherInterceptorsPut(String cache) {
+        if (!hasOtherInterceptor && !checkedCaches.contains(cache)) {
+            if (AnnotationPuts.isCalledBySpring()) {
+                reportHiddenInterceptor("the cache '" + cache + "'");
+            }
+            checkedCaches.add(cache);
+        }
+        return hasOtherInterceptor && AnnotationPuts.isCalledBySpring();
+    }
+
+    private void reportHiddenInterceptor(String place) {
+        hasOtherInterceptor = true;
+        add("Concord cannot guard the interceptor of " + place + ", so" + UNGUARDED + "Make the interceptor a bean");
     }
 
     /** Inspects the existing singletons, including those that no post-processor of Concord has seen. Creates none. */
@@ -43,6 +62,16 @@ public final class GuardReport {
             Object bean = beans.getSingleton(name);
             if (bean != null && !AopUtils.isAopProxy(bean)) {
                 inspect(bean, name);
+            }
+        }
+        for (String name : beans.getSingletonNames()) {
+            if (!hasOtherInterceptor
+                    && beans.getSingleton(name) instanceof Advised proxy
+                    && Stream.of(proxy.getAdvisors())
+                            .filter(advisor -> advisor instanceof AbstractGenericPointcutAdvisor)
+                            .map(Advisor::getAdvice)
+                            .anyMatch(advice -> advice instanceof AbstractCacheInvoker && !(advice instanceof Guard))) {
+                reportHiddenInterceptor("the bean '" + name + "'");
             }
         }
     }

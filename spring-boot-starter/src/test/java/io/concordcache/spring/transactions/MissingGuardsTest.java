@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.spring.Boot;
 import io.concordcache.spring.contract.StarterWarnings;
+import io.concordcache.transactions.AnnotatedMethods;
 import io.concordcache.transactions.StoreRole;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -161,5 +162,22 @@ class MissingGuardsTest {
                 .run(context -> assertThat(context.getBean(SpringMethods.class).get("key", () -> 1))
                         .isEqualTo(1));
         assertThat(warnings.messages()).isEmpty();
+    }
+
+    @Test
+    void anInterceptorThatIsNoBeanIsReportedAtItsFirstPut() throws IOException {
+        application(StoreRole.SINGLE_NODE).run(context -> {
+            CacheInterceptor own = new CacheInterceptor();
+            own.setCacheOperationSource(context.getBean(CacheOperationSource.class));
+            own.setCacheManager(context.getBean(CacheManager.class));
+            own.afterSingletonsInstantiated();
+            ProxyFactory factory = new ProxyFactory(new SpringMethods());
+            factory.addAdvice(own);
+            SpringMethods methods = context.getBean(SpringMethods.class);
+            methods.newTransaction(
+                    () -> ((AnnotatedMethods) factory.getProxy()).put("key", "uncommitted", methods::setRollbackOnly));
+            assertThat(methods.get("key", () -> "miss")).isEqualTo("miss");
+        });
+        assertThat(warnings.messages()).singleElement().asString().contains("Make the interceptor a bean");
     }
 }

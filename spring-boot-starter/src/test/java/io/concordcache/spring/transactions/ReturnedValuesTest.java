@@ -13,10 +13,12 @@ import jakarta.persistence.FetchType;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
 import jakarta.persistence.ManyToOne;
+import jakarta.persistence.PostUpdate;
 import jakarta.persistence.Transient;
 import jakarta.persistence.Version;
 import java.io.IOException;
 import java.io.Serializable;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,17 +37,21 @@ import javax.cache.configuration.MutableConfiguration;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.annotations.UpdateTimestamp;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.boot.context.annotation.Configurations;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cache.Cache;
 import org.springframework.cache.jcache.JCacheCacheManager;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** What a transaction caches if its caller or Hibernate changes a value after the call. */
 class ReturnedValuesTest {
@@ -66,11 +72,22 @@ class ReturnedValuesTest {
         @Transient
         String note = "";
 
+        @Transient
+        boolean isSaved;
+
+        @UpdateTimestamp
+        Instant updated;
+
         @ManyToOne(fetch = FetchType.LAZY, cascade = CascadeType.PERSIST)
         Holder holder = new Holder();
 
         @ElementCollection
         List<String> tags = new ArrayList<>(List.of("gold"));
+
+        @PostUpdate
+        void markSaved() {
+            isSaved = !note.isEmpty();
+        }
 
         @Override
         public String toString() {
@@ -143,6 +160,7 @@ class ReturnedValuesTest {
             context.registerBean(JpaTransactionManager.class, () -> new JpaTransactionManager(factory));
             context.register(SpringRulesContract.Defaults.class, SpringMethods.class);
             context.register(Configurations.getClasses(Boot.autoConfigurations("TransactionAutoConfiguration")));
+            TestPropertyValues.of("concord.annotations.direct-puts=guarded").applyTo(context);
             context.refresh();
             opened.push(context);
             methods = context.getBean(SpringMethods.class);
@@ -179,6 +197,7 @@ class ReturnedValuesTest {
                             methods.put(key, wrapper.apply(card), NOTHING);
                             card.number = "4712";
                             card.tags.add("new");
+                            card.holder.rename("Bea");
                         }))
                         .contains("4712 v1");
             }
@@ -209,6 +228,22 @@ class ReturnedValuesTest {
                     (card, page) -> card.note = "private",
                     (card, page) -> page.printed.setTime(1),
                     (card, page) -> page.content.clear(),
+                    (card, page) -> {
+                        Holder loaded = (Holder) Hibernate.unproxy(card.holder);
+                        entities.flush();
+                        entities.clear();
+                        loaded.rename("****");
+                    },
+                    (card, page) -> {
+                        entities.flush();
+                        entities.detach(card);
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void beforeCommit(boolean isReadOnly) {
+                                card.number = "****";
+                            }
+                        });
+                    },
                     (card, page) -> {
                         entities.flush();
                         entities.detach(card);
@@ -274,9 +309,9 @@ class ReturnedValuesTest {
         }
 
         @Test
-        void aDeferredDirectPutKeepsItsValueAndFollowsItsEntity() {
+        void aGuardedDirectPutKeepsItsValueAndFollowsItsEntity() {
             Cache counters = caches.getCache("counters");
-            caches.setTransactionAware(true);
+
             cachedAfter((key, card) -> {
                 List<String> buffer = new ArrayList<>(List.of("put"));
                 counters.put("buffer", buffer);
@@ -284,7 +319,7 @@ class ReturnedValuesTest {
                 buffer.clear();
                 card.number = "4712";
             });
-            caches.setTransactionAware(false);
+
             assertThat(List.of(
                             counters.get("buffer").get(), counters.get("card").get()))
                     .hasToString("[[put], 4712 v1]");
