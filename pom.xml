@@ -56,6 +56,7 @@
     <module>examples/sessions</module>
     <module>benchmarks</module>
     <module>tests/client</module>
+    <module>tests/kotlin</module>
     <module>tests/inventory</module>
   </modules>
 
@@ -262,6 +263,7 @@
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <junit4.version>4.13.2</junit4.version>
+    <kotlin-compiler.version>2.2.21</kotlin-compiler.version>
     <kryo.version>5.6.2</kryo.version>
     <log4j.version>2.25.1</log4j.version>
     <logback.version>1.5.18</logback.version>
@@ -297,6 +299,9 @@
     <!-- the version that this Spring Boot manages -->
     <spring-boot.hibernate.version>7.4.15.Final</spring-boot.hibernate.version>
     <spring-boot.micrometer.version>1.18.0</spring-boot.micrometer.version>
+    <spring-boot.kotlin.version>2.4.21</spring-boot.kotlin.version>
+    <spring-boot.coroutines.version>1.11.0</spring-boot.coroutines.version>
+    <spring-boot.reactor.version>3.9.0</spring-boot.reactor.version>
     <smallrye-config.version>3.16.0</smallrye-config.version>
     <tomcat.version>11.0.22</tomcat.version>
     <weld.version>6.0.3.Final</weld.version>

@@ -32,6 +32,7 @@ public final class SlowProxy implements AutoCloseable {
     private volatile Duration eachHandshakeDelay = Duration.ZERO;
     private volatile long bytesDuringDelay;
     private volatile CompletableFuture<?> grpcRelease = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<?> resumed = CompletableFuture.completedFuture(null);
     private volatile boolean hasHeld;
 
     public SlowProxy(int from, int to) throws IOException {
@@ -80,6 +81,11 @@ public final class SlowProxy implements AutoCloseable {
     /** Holds back the gRPC connections that are opened from now on, until the future completes. */
     void holdNewGrpcConnections(CompletableFuture<?> release) {
         grpcRelease = release;
+    }
+
+    /** Forwards nothing until the future completes, so that the member appears paused. */
+    public void pauseUntil(CompletableFuture<?> end) {
+        resumed = end;
     }
 
     boolean hasHeldAConnection() {
@@ -138,6 +144,7 @@ public final class SlowProxy implements AutoCloseable {
         byte[] buffer = new byte[64 << 10];
         try (to) {
             for (int read; (read = from.getInputStream().read(buffer)) >= 0; ) {
+                resumed.join();
                 forwarded.addAndGet(read);
                 to.getOutputStream().write(buffer, 0, read);
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(read / BYTES_PER_MILLI));

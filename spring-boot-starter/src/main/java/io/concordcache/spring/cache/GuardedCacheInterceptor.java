@@ -13,9 +13,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.CacheEvictOperation;
@@ -36,6 +38,7 @@ final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
     private final ErrorPolicy errors;
     private final TransactionTracker transactions;
     private final GuardReport guards;
+    private final AsyncTypes asyncTypes = new AsyncTypes();
     private final Set<Method> warned = ConcurrentHashMap.newKeySet();
 
     /** Takes the place of an interceptor that is not initialized yet. */
@@ -53,9 +56,29 @@ final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
         this.errors = errors.with(this::getErrorHandler);
     }
 
+    /** An asynchronous method may proceed on another thread, where the aspects behind this interceptor must find the invocation too. */
+    @Override
+    public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+        Method method = invocation.getMethod();
+        CacheOperationInvoker invoker = () -> {
+            try {
+                return asyncTypes.of(method) == null
+                        ? invocation.proceed()
+                        : ExposeInvocationInterceptor.INSTANCE.invoke(invocation);
+            } catch (Throwable e) {
+                throw new CacheOperationInvoker.ThrowableWrapper(e);
+            }
+        };
+        try {
+            return execute(invoker, Objects.requireNonNull(invocation.getThis()), method, invocation.getArguments());
+        } catch (CacheOperationInvoker.ThrowableWrapper e) {
+            throw e.getOriginal();
+        }
+    }
+
     @Override
     protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method, Object[] args) {
-        InvocationWrites invocation = new InvocationWrites(method.getReturnType());
+        InvocationWrites invocation = new InvocationWrites(asyncTypes.of(method));
         InvocationScope scope = new InvocationScope(
                 transactions, method, target, invocation, result -> dryRun(target, method, args, result));
         return invocation.complete(() -> scope.run(
@@ -64,6 +87,51 @@ final class GuardedCacheInterceptor extends CacheInterceptor implements Guard {
 
     GuardReport guards() {
         return guards;
+    }
+
+    @Override
+    protected CacheOperationContext getOperationContext(
+            CacheOperation operation, Method method, Object[] args, Object target, Class<?> targetClass) {
+        AsyncType type =
+                operation instanceof CacheableOperation cacheable && !cacheable.isSync() ? asyncTypes.of(method) : null;
+        return type == null || type.lookupSignature() == null
+                ? super.getOperationContext(operation, method, args, target, targetClass)
+                : new ReactorLookup(getCacheOperationMetadata(operation, method, targetClass), args, target, type);
+    }
+
+    /**
+     * Makes Spring look for a result as for a {@code Mono} or {@code Flux}: it chooses by the return type of {@link #getMethod}. Keys and
+     * expressions see the real method, and so does the cache resolver, which runs before the fields are set.
+     */
+    private final class ReactorLookup extends CacheOperationContext {
+        private final @Nullable Method signature;
+        private final @Nullable OffloadedLookup offloaded;
+
+        ReactorLookup(CacheOperationMetadata metadata, Object[] args, Object target, AsyncType type) {
+            super(metadata, args, target);
+            Collection<? extends Cache> resolved = super.getCaches();
+            signature = InvocationCacheView.firstOf(resolved) == null ? null : type.lookupSignature();
+            offloaded = type.isSuspending()
+                    ? new OffloadedLookup(resolved, this::keyOfLookup, GuardedCacheInterceptor.this::doGet)
+                    : null;
+            if (offloaded != null) {
+                Objects.requireNonNull(InvocationScope.current()).addLookup(offloaded);
+            }
+        }
+
+        private @Nullable Object keyOfLookup() {
+            return isConditionPassing(null) ? generateKey(null) : null;
+        }
+
+        @Override
+        public Method getMethod() {
+            return signature == null ? super.getMethod() : signature;
+        }
+
+        @Override
+        protected Collection<? extends Cache> getCaches() {
+            return offloaded == null ? super.getCaches() : offloaded.caches();
+        }
     }
 
     /** Returns the puts and evictions that follow a method. */

@@ -48,6 +48,9 @@ final class InvocationCacheView implements Cache {
     /** Null for an annotation of JSR-107, which has one cache and no asynchronous results. */
     private final @Nullable InvocationWrites invocation;
 
+    /** The transaction in which an asynchronous load was called. */
+    private final @Nullable CacheTransaction callerTransaction;
+
     /** Stores the result of the method; null if it must not be stored. */
     private volatile @Nullable Function<Object, GuardedLoad> load;
 
@@ -72,6 +75,9 @@ final class InvocationCacheView implements Cache {
             ReadMark began = cache.mark();
             CacheTransaction transaction = cache.transaction();
             load = key -> cache.loadAsync(key, transaction, began);
+            callerTransaction = transaction;
+        } else {
+            callerTransaction = null;
         }
     }
 
@@ -95,6 +101,16 @@ final class InvocationCacheView implements Cache {
             }
         }
         return views;
+    }
+
+    /** Returns the first view among the caches; null if none is Concord's. */
+    static @Nullable InvocationCacheView firstOf(Collection<? extends Cache> caches) {
+        for (Cache each : caches) {
+            if (each instanceof InvocationCacheView view) {
+                return view;
+            }
+        }
+        return null;
     }
 
     /** As {@link SpringCache#declare}, for each view among the caches. */
@@ -123,6 +139,10 @@ final class InvocationCacheView implements Cache {
 
     @Override
     public @Nullable ValueWrapper get(Object key) {
+        if (invocation != null && invocation.isLookupDeferred()) { // on the pool, for an OffloadedLookup
+            cache.warnIfRefreshed();
+            return find(key, callerTransaction);
+        }
         endEvictions();
         CacheTransaction transaction = cache.transaction();
         ValueWrapper hit = find(key, transaction);
@@ -208,28 +228,46 @@ final class InvocationCacheView implements Cache {
     /** Blocks an ordinary thread, so that after a miss the method runs on it, with its transaction and security context. */
     @Override
     public @Nullable CompletableFuture<?> retrieve(Object key) {
-        endEvictions();
         cache.warnIfRefreshed();
         CacheTransaction transaction = cache.transaction();
-        if (!EventLoops.isCurrent()) {
-            try {
-                Object hit = cache.retrieved(find(key, transaction));
-                return hit == null ? null : CompletableFuture.completedFuture(hit);
-            } catch (RuntimeException e) {
-                return CompletableFuture.failedFuture(e);
-            }
+        if (EventLoops.isCurrent()) {
+            return offload(() -> cache.retrieved(find(key, transaction)));
         }
+        endEvictions();
+        CompletableFuture<?> answer;
+        try {
+            Object hit = cache.retrieved(find(key, transaction));
+            if (hit == null) {
+                return null;
+            }
+            answer = CompletableFuture.completedFuture(hit);
+        } catch (RuntimeException e) {
+            answer = CompletableFuture.failedFuture(e);
+        }
+        recordLookup(AsyncType.Lookup.DEFERRED);
+        return answer;
+    }
+
+    /** Runs a lookup on the pool, after the writes that precede it. */
+    CompletableFuture<?> offload(Supplier<@Nullable Object> lookup) {
+        endEvictions();
+        recordLookup(AsyncType.Lookup.DEFERRED);
         CompletableFuture<Void> idle = invocation == null ? CompletableFuture.completedFuture(null) : invocation.idle();
         return AsyncLoadCoordinator.<@Nullable Object>compose(
-                Runnable::run,
-                () -> idle.<@Nullable Object>thenApplyAsync(
-                        written -> cache.retrieved(find(key, transaction)), cache.pool()));
+                Runnable::run, () -> idle.<@Nullable Object>thenApplyAsync(written -> lookup.get(), cache.pool()));
+    }
+
+    private void recordLookup(AsyncType.Lookup lookup) {
+        if (invocation != null) {
+            invocation.recordLookup(lookup);
+        }
     }
 
     @Override
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
         cache.warnIfRefreshed();
+        recordLookup(AsyncType.Lookup.SYNCHRONIZED);
         AtomicBoolean hasRun = new AtomicBoolean();
         Supplier<CompletableFuture<T>> loader = () -> {
             hasRun.set(true);

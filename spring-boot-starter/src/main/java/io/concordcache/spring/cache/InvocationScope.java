@@ -46,6 +46,7 @@ final class InvocationScope implements AnnotatedCall.Description {
     private @Nullable AnnotatedCall call;
     private @Nullable Result result;
     private @Nullable BiConsumer<CacheTarget, @Nullable Object> prediction;
+    private @Nullable OffloadedLookup lastLookup;
     private boolean hasThrown;
     private boolean mayOwnTransaction;
     private boolean hasChanges;
@@ -100,6 +101,14 @@ final class InvocationScope implements AnnotatedCall.Description {
     /** Records that an annotation changes one of Concord's caches. */
     void expectChanges() {
         hasChanges = true;
+    }
+
+    /** Chains the lookups of the call's annotations, in their order. */
+    void addLookup(OffloadedLookup lookup) {
+        if (lastLookup != null) {
+            lastLookup.continueWith(lookup);
+        }
+        lastLookup = lookup;
     }
 
     private boolean isInCall() {

@@ -1,10 +1,10 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.spring.cache.AsyncType.Lookup;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.TransactionCoordinator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +16,17 @@ import org.springframework.cache.interceptor.CacheOperationInvoker;
  * with the result. On an event loop the writes of an asynchronous method are queued in order, and its result waits for
  * them. Thread-safe.
  */
-final class InvocationWrites {
+final class InvocationWrites implements AsyncType.PendingWrites {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
-    private final Class<?> returnType;
-    private final boolean isAsynchronous;
+    /** Null for a method that returns a plain value. */
+    private final @Nullable AsyncType type;
+
+    /** Set by the calling thread before the call continues on another. */
+    private Lookup lookup = Lookup.IMMEDIATE;
+
+    /** What an asynchronous method has returned after an immediate lookup. */
+    private volatile @Nullable Object methodResult;
 
     /** Guarded by this. */
     private CompletableFuture<Void> writes = DONE;
@@ -33,7 +39,7 @@ final class InvocationWrites {
     /** The evictions that hold their locks until all have been made. Guarded by this. */
     private @Nullable CacheTransaction group;
 
-    /** Only used by the calling thread. */
+    /** Set while the calling thread resolves the caches. */
     private boolean usesConcord;
 
     /** Lets a hit skip the lock. */
@@ -43,18 +49,26 @@ final class InvocationWrites {
     private volatile boolean hasReturned;
     private volatile boolean isCancelled;
 
-    InvocationWrites(Class<?> returnType) {
-        this.returnType = returnType;
-        this.isAsynchronous = isFuture() || (EventLoops.HAS_REACTOR && ReactorSupport.isSupported(returnType));
-    }
-
-    private boolean isFuture() {
-        return returnType == CompletableFuture.class || returnType == CompletionStage.class;
+    InvocationWrites(@Nullable AsyncType type) {
+        this.type = type;
     }
 
     /** Whether the result of the method can wait for writes. */
     boolean isAsynchronous() {
-        return isAsynchronous;
+        return type != null;
+    }
+
+    void recordLookup(Lookup made) {
+        lookup = made;
+    }
+
+    boolean isLookupDeferred() {
+        return lookup == Lookup.DEFERRED;
+    }
+
+    @Override
+    public boolean hasQueued() {
+        return hasQueued;
     }
 
     void usesConcord() {
@@ -71,7 +85,7 @@ final class InvocationWrites {
      * Null if there is only one, or their end cannot be observed.
      */
     synchronized @Nullable CacheTransaction evictionGroup(TransactionCoordinator coordinator) {
-        if (group == null && evictions > 1 && !isCancelled && (!hasReturned || isAsynchronous)) {
+        if (group == null && evictions > 1 && !isCancelled && (!hasReturned || isAsynchronous())) {
             group = coordinator.create(CacheTransaction.Mode.COMMITTED);
         }
         return group;
@@ -83,8 +97,8 @@ final class InvocationWrites {
         return open;
     }
 
-    /** Releases the locks of the evictions so far. */
-    void endEvictions() {
+    @Override
+    public void endEvictions() {
         if (evictions > 1 && evictionPool != null) {
             write(
                     () -> {
@@ -99,7 +113,8 @@ final class InvocationWrites {
     }
 
     /** Spring 7 evicts when the source completes, even if the subscriber has cancelled. No signal follows that could end a group. */
-    private void cancel() {
+    @Override
+    public void cancel() {
         if (evictions > 1 && evictionPool != null) {
             write(() -> isCancelled = true, evictionPool);
             endEvictions();
@@ -117,15 +132,15 @@ final class InvocationWrites {
 
     /** Whether the calling thread must not wait for a write. */
     boolean mustQueue() {
-        return isAsynchronous && EventLoops.isCurrent();
+        return isAsynchronous() && EventLoops.isCurrent();
     }
 
     /** Runs a write after those before it, even if they have failed. The first failure fails the call. */
     void write(Runnable write, Executor pool) {
         if (mustQueue()) {
             queue(write, pool);
-        } else if (hasReturned && !isAsynchronous) {
-            write.run(); // for a reactive type that only Spring knows
+        } else if (hasReturned && !isAsynchronous()) {
+            write.run(); // for a reactive result that the return type does not announce
         } else {
             try {
                 write.run();
@@ -152,7 +167,8 @@ final class InvocationWrites {
     }
 
     /** A failure is reported once: a publisher may be subscribed again. */
-    private synchronized CompletableFuture<Void> drain() {
+    @Override
+    public synchronized CompletableFuture<Void> drain() {
         CompletableFuture<Void> queued = writes;
         writes = queued == DONE ? DONE : idle();
         return queued;
@@ -162,20 +178,32 @@ final class InvocationWrites {
     @Nullable
     Object invoke(CacheOperationInvoker invoker) {
         endEvictions();
-        if (!hasQueuedEarlyWrite) {
+        if (type == null || !usesConcord) {
             return invoker.invoke();
         }
-        CompletableFuture<@Nullable Object> invoked = drain().<@Nullable Object>thenApply(done -> {
+        if (hasQueuedEarlyWrite) {
+            return type.forSpring(type.flatten(invokeAfterWrites(invoker)), lookup);
+        }
+        if (lookup == Lookup.IMMEDIATE) {
+            Object result = invoker.invoke();
+            methodResult = result;
+            return result;
+        }
+        try {
+            return type.forSpring(invoker.invoke(), lookup);
+        } catch (CacheOperationInvoker.ThrowableWrapper e) { // Spring's pipeline would pass on the wrapper
+            return type.forSpring(type.flatten(CompletableFuture.failedFuture(e.getOriginal())), lookup);
+        }
+    }
+
+    private CompletableFuture<?> invokeAfterWrites(CacheOperationInvoker invoker) {
+        return drain().<@Nullable Object>thenApply(done -> {
             try {
                 return invoker.invoke();
             } catch (CacheOperationInvoker.ThrowableWrapper e) {
                 throw new CompletionException(e.getOriginal());
             }
         });
-        return isFuture()
-                ? invoked.thenCompose(result -> (result instanceof CompletionStage<?> stage ? stage : DONE)
-                        .<@Nullable Object>thenApply(value -> value))
-                : ReactorSupport.flatten(invoked, returnType);
     }
 
     /** Runs Spring's handling of the call, and returns the result for the caller. */
@@ -191,17 +219,19 @@ final class InvocationWrites {
         if (!usesConcord) {
             return result;
         }
-        if (!isAsynchronous || result == null) {
+        if (type == null || (result == null && !type.isSuspending())) {
             if (hasQueued) {
                 throwFailure();
             }
             return result;
         }
-        if (result instanceof CompletionStage<?> stage) {
-            return stage.whenComplete((value, failure) -> endEvictions())
-                    .thenCompose(value -> drain().<@Nullable Object>thenApply(done -> value));
-        }
-        return ReactorSupport.completingAfter(result, this::endEvictions, this::cancel, this::drain);
+        return isUntouched(result) ? result : type.forCaller(result, lookup, this);
+    }
+
+    /** Returns whether no write precedes or follows the result. A conversion would cost a {@code Flow} its coroutine context. */
+    @SuppressWarnings("ReferenceEquality") // Spring wraps a result to write after it
+    private boolean isUntouched(@Nullable Object result) {
+        return result != null && result == methodResult && !hasQueued;
     }
 
     private void throwFailure() {

@@ -1,0 +1,22 @@
+package io.concordcache.kotlin;
+
+import java.util.List;
+import java.util.function.Supplier;
+import reactor.core.publisher.Mono;
+
+/** Calls annotated suspending functions; implemented in Kotlin. */
+public interface Coroutines {
+    Mono<String> value(Operation operation, String key, Supplier<Mono<String>> body);
+
+    Mono<String> flow(Operation operation, String key, Supplier<Mono<String>> body);
+
+    Mono<String> inTwoCaches(String key, Supplier<Mono<String>> body);
+
+    Mono<String> withTwoAnnotations(String key, Supplier<Mono<String>> body);
+
+    /** Returns the coroutine names that a cached function and an uncached flow see when their caller has this one. */
+    Mono<List<String>> names(String name);
+
+    /** Emits on the thread that ends all delays. */
+    Mono<Boolean> timer();
+}
