@@ -113,7 +113,7 @@ public class ReactiveMethods {
     public static class TenantCaches implements CacheResolverFactory {
         @Override
         public CacheResolver getCacheResolver(CacheMethodDetails<? extends Annotation> details) {
-            Managers.current().getCacheNames();
+            Managers.current().getCache("absent"); // blocks
             return new CacheResolver() {
                 @Override
                 public <K, V> Cache<K, V> resolveCache(CacheInvocationContext<? extends Annotation> call) {
