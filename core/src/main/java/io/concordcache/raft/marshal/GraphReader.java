@@ -10,6 +10,8 @@ import java.lang.management.ThreadMXBean;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deserializes untrusted bytes, enforcing the class filter and the resource limits, and resolving classes in the
@@ -25,6 +27,7 @@ final class GraphReader extends ObjectInputStream {
     private final ClassResolver resolver;
     private final ClassFilter.GraphCheck pass;
     private final long length;
+    private final UnaryOperator<Object> substitute;
     private final DepthLimit depthLimit;
     private final GraphExpansionLimit expansionLimit;
     /** The stream bytes not yet claimed by an array for its elements. Each byte belongs to at most one array. */
@@ -33,13 +36,19 @@ final class GraphReader extends ObjectInputStream {
     private long references;
     private long firstCheckNanos;
 
-    GraphReader(ByteArrayInputStream bytes, ClassResolver resolver, ClassFilter.GraphCheck pass, DepthLimit depthLimit)
+    GraphReader(
+            ByteArrayInputStream bytes,
+            ClassResolver resolver,
+            ClassFilter.GraphCheck pass,
+            DepthLimit depthLimit,
+            UnaryOperator<Object> substitute)
             throws IOException {
         super(bytes);
         this.depthLimit = depthLimit;
         this.expansionLimit = new GraphExpansionLimit(depthLimit);
         this.resolver = resolver;
         this.pass = pass;
+        this.substitute = substitute;
         this.length = (long) HEADER_BYTES + bytes.available();
         this.unclaimed = length;
         enableResolveObject(true);
@@ -61,9 +70,12 @@ final class GraphReader extends ObjectInputStream {
     }
 
     @Override
-    protected Object resolveObject(Object object) {
+    protected @Nullable Object resolveObject(@Nullable Object object) {
+        if (object == null) {
+            return null; // from readResolve
+        }
         expansionLimit.afterReading(object);
-        return object;
+        return substitute.apply(object);
     }
 
     private ObjectInputFilter.Status check(ObjectInputFilter.FilterInfo info) {

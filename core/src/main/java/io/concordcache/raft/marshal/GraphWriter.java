@@ -10,6 +10,7 @@ import java.lang.reflect.Array;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Serializes an object graph, rejecting anything that {@link GraphReader} would reject. */
@@ -25,19 +26,26 @@ final class GraphWriter extends ObjectOutputStream {
     private final DepthLimit depthLimit;
     private final GraphExpansionLimit expansionLimit;
     private final Consumer<Object> parts;
+    private final UnaryOperator<Object> substitute;
     private @Nullable Map<Object, Object> unified;
     private long references;
     private int objectsBeforeDepthCheck;
     private @Nullable MarshalException refusal;
 
     /** @param parts receives each object that is written */
-    GraphWriter(OutputStream out, ClassFilter.GraphCheck pass, DepthLimit depthLimit, Consumer<Object> parts)
+    GraphWriter(
+            OutputStream out,
+            ClassFilter.GraphCheck pass,
+            DepthLimit depthLimit,
+            Consumer<Object> parts,
+            UnaryOperator<Object> substitute)
             throws IOException {
         super(out);
         this.pass = pass;
         this.depthLimit = depthLimit;
         this.expansionLimit = new GraphExpansionLimit(depthLimit);
         this.parts = parts;
+        this.substitute = substitute;
         this.objectsBeforeDepthCheck = depthLimit.written();
         enableReplaceObject(true);
     }
@@ -73,7 +81,7 @@ final class GraphWriter extends ObjectOutputStream {
     @Override
     protected Object replaceObject(Object original) {
         parts.accept(original);
-        Object object = StoredForm.of(original, pass);
+        Object object = StoredForm.of(substitute.apply(original), pass);
         try {
             checkLimits(object);
         } catch (MarshalException e) {
@@ -88,7 +96,6 @@ final class GraphWriter extends ObjectOutputStream {
 
     private void checkLimits(Object object) {
         Class<?> type = object.getClass();
-        LostFieldWarner.warnOnce(type);
         if (type.isArray() && Array.getLength(object) > GraphLimits.ARRAY_LENGTH) {
             throw GraphLimits.exceeded("more array elements", GraphLimits.ARRAY_LENGTH);
         }

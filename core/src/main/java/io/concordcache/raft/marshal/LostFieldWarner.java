@@ -7,6 +7,7 @@ import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
 /**
@@ -17,14 +18,17 @@ import org.slf4j.Logger;
 final class LostFieldWarner {
     private static final Logger LOG = Log.of(LostFieldWarner.class);
 
-    private static final ClassValue<Boolean> WARNED = new ClassValue<>() {
+    private static final ClassValue<String> WARNINGS = new ClassValue<>() {
         @Override
-        protected Boolean computeValue(Class<?> type) {
-            String lost = warningFor(type);
-            if (!lost.isEmpty()) {
-                LOG.warn(lost);
-            }
-            return true;
+        protected String computeValue(Class<?> type) {
+            return findWarning(type);
+        }
+    };
+
+    private static final ClassValue<AtomicBoolean> WARNED = new ClassValue<>() {
+        @Override
+        protected AtomicBoolean computeValue(Class<?> type) {
+            return new AtomicBoolean();
         }
     };
 
@@ -32,10 +36,27 @@ final class LostFieldWarner {
 
     /** Logs one warning per class whose instances lose fields. JSR-107 requires them to be stored anyway. */
     static void warnOnce(Class<?> type) {
-        var unused = WARNED.get(type);
+        warnOnce(type, warningFor(type));
     }
 
-    private static String warningFor(Class<?> type) {
+    static void warnOnce(Class<?> type, String warning) {
+        if (!warning.isEmpty() && !WARNED.get(type).getAndSet(true)) {
+            LOG.warn(warning);
+        }
+    }
+
+    static String describe(Class<?> type, Field field) {
+        return "objects of class " + type.getName() + " are read from a cache without their field " + field.getName()
+                + ", because their superclass " + field.getDeclaringClass().getName()
+                + " does not implement java.io.Serializable; implement it, or make the field transient";
+    }
+
+    /** Returns an empty string if the class loses no field. */
+    static String warningFor(Class<?> type) {
+        return WARNINGS.get(type);
+    }
+
+    private static String findWarning(Class<?> type) {
         if (type.isArray()
                 || !Serializable.class.isAssignableFrom(type)
                 || Externalizable.class.isAssignableFrom(type)
@@ -52,9 +73,7 @@ final class LostFieldWarner {
         for (Class<?> each = parent; each != null && !JdkClassAllowList.isJdk(each); each = each.getSuperclass()) {
             for (Field field : each.getDeclaredFields()) {
                 if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT | Modifier.FINAL)) == 0) {
-                    return "objects of class " + type.getName() + " are read from a cache without their field "
-                            + field.getName() + ", because their superclass " + each.getName()
-                            + " does not implement java.io.Serializable; implement it, or make the field transient";
+                    return describe(type, field);
                 }
             }
         }

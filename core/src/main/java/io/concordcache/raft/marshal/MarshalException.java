@@ -20,6 +20,9 @@ public final class MarshalException extends RuntimeException {
 
     private final Kind kind;
 
+    /** Whether a cache was writing a value, rather than writing a key or reading. */
+    volatile boolean isOfValueWrite;
+
     public MarshalException(String message) {
         this(message, null);
     }

@@ -25,4 +25,22 @@ public final class MarshalInternals {
     public static String nestedString(byte[] bytes, EncodingReader body) {
         return StandardMarshaller.nestedString(bytes, body);
     }
+
+    /** Returns a copy of the marshaller with other options. */
+    public static StandardMarshaller with(StandardMarshaller marshaller, GraphOptions options) {
+        return marshaller.with(options);
+    }
+
+    public static boolean keepsInheritedFields(StandardMarshaller marshaller) {
+        return marshaller.keepsInheritedFields();
+    }
+
+    /** Records that a cache could not write a value. */
+    public static void markAsValueWrite(MarshalException failure) {
+        failure.isOfValueWrite = true;
+    }
+
+    public static boolean isOfValueWrite(MarshalException failure) {
+        return failure.isOfValueWrite;
+    }
 }

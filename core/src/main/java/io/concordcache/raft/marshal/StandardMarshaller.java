@@ -5,10 +5,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.ObjectInputFilter;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,7 @@ public final class StandardMarshaller implements Marshaller {
     private final ClassFilter filter;
     private final ClassResolver resolver;
     private final DepthLimit depthLimit;
+    private final GraphOptions options;
 
     /**
      * Creates a marshaller that writes objects nested up to 90 levels deep, which every release can read.
@@ -52,13 +56,15 @@ public final class StandardMarshaller implements Marshaller {
      * @throws IllegalArgumentException if {@code maxDepth} is less than 1
      */
     public StandardMarshaller(ClassFilter filter, ClassLoader loader, int maxDepth) {
-        this(filter, new ClassResolver(loader, filter.declared()), new DepthLimit(maxDepth));
+        this(filter, new ClassResolver(loader, filter.declared()), new DepthLimit(maxDepth), GraphOptions.NONE);
     }
 
-    private StandardMarshaller(ClassFilter filter, ClassResolver resolver, DepthLimit depthLimit) {
+    private StandardMarshaller(
+            ClassFilter filter, ClassResolver resolver, DepthLimit depthLimit, GraphOptions options) {
         this.filter = filter;
         this.resolver = resolver;
         this.depthLimit = depthLimit;
+        this.options = options;
     }
 
     /**
@@ -68,7 +74,7 @@ public final class StandardMarshaller implements Marshaller {
      */
     public StandardMarshaller declaring(Collection<Class<?>> types) {
         ClassFilter wider = filter.declaring(types);
-        return new StandardMarshaller(wider, resolver.declaring(wider.declared()), depthLimit);
+        return new StandardMarshaller(wider, resolver.declaring(wider.declared()), depthLimit, options);
     }
 
     /**
@@ -76,7 +82,15 @@ public final class StandardMarshaller implements Marshaller {
      * within the whole key.
      */
     StandardMarshaller unfiltered() {
-        return new StandardMarshaller(UNFILTERED, resolver, depthLimit);
+        return new StandardMarshaller(UNFILTERED, resolver, depthLimit, options);
+    }
+
+    StandardMarshaller with(GraphOptions other) {
+        return new StandardMarshaller(filter, resolver, depthLimit, other);
+    }
+
+    boolean keepsInheritedFields() {
+        return options.inheritedLimit() > 0;
     }
 
     /** {@inheritDoc} */
@@ -90,6 +104,66 @@ public final class StandardMarshaller implements Marshaller {
 
     /** @param parts receives each record and each serialized object */
     byte[] marshal(Object value, Consumer<Object> parts) {
+        List<Object> owners = new ArrayList<>();
+        byte[] plain = marshalPlain(value, part -> {
+            parts.accept(part);
+            if (keepsInheritedFields() && InheritedFields.of(part) != null) {
+                owners.add(part);
+            } else {
+                LostFieldWarner.warnOnce(part.getClass());
+            }
+        });
+        if (owners.isEmpty()) {
+            return plain;
+        }
+        InheritedStateWriter.Written written =
+                InheritedStateWriter.write(streams(), value, owners, options.inheritedLimit(), parts);
+        if (written != null && written.loss() != null) {
+            LostFieldWarner.warnOnce(owners.get(0).getClass(), written.loss());
+        }
+        return written == null ? plain : written.bytes();
+    }
+
+    /** See {@link LossDetector#findLoss(Object)}. */
+    @Nullable
+    String findLoss(Object value) {
+        List<Object> owners = new ArrayList<>();
+        Set<Class<?>> others = new HashSet<>();
+        byte[] plain = marshalPlain(value, part -> {
+            if (InheritedFields.of(part) != null) {
+                owners.add(part);
+            } else {
+                others.add(part.getClass());
+            }
+        });
+        if (plain.length > options.inheritedLimit()) {
+            return null; // the store rejects it
+        }
+        for (Class<?> type : others) {
+            String inaccessible = LostFieldWarner.warningFor(type);
+            if (!inaccessible.isEmpty()) {
+                return inaccessible;
+            }
+        }
+        InheritedStateWriter.Written written = owners.isEmpty()
+                ? null
+                : InheritedStateWriter.write(streams(), value, owners, options.inheritedLimit(), part -> {});
+        if (written != null) {
+            return written.loss();
+        }
+        try {
+            var unused = unmarshal(plain);
+            return null;
+        } catch (MarshalException e) {
+            return "an object of " + value.getClass() + " cannot be read back: " + e.getMessage();
+        }
+    }
+
+    private GraphStreams streams() {
+        return new GraphStreams(filter, resolver, depthLimit);
+    }
+
+    private byte[] marshalPlain(Object value, Consumer<Object> parts) {
         try {
             return encode(value, filter.newGraphCheck(), parts, 1);
         } catch (MarshalException e) {
@@ -308,7 +382,7 @@ public final class StandardMarshaller implements Marshaller {
     private byte[] serialize(Object value, ClassFilter.GraphCheck pass, Consumer<Object> parts) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
         bytes.write(Tag.SERIALIZED);
-        try (GraphWriter out = new GraphWriter(bytes, pass, depthLimit, parts)) {
+        try (GraphWriter out = new GraphWriter(bytes, pass, depthLimit, parts, options.onWrite())) {
             out.writeGraph(value);
         } catch (NotSerializableException e) {
             String culprit = String.valueOf(e.getMessage());
@@ -338,13 +412,10 @@ public final class StandardMarshaller implements Marshaller {
     }
 
     private Object deserializeGraph(byte[] bytes, int from, int end, ClassFilter.GraphCheck pass) {
-        try (GraphReader in =
-                new GraphReader(new ByteArrayInputStream(bytes, from, end - from), resolver, pass, depthLimit)) {
-            Object value = in.readObject();
-            if (value == null || in.read() >= 0) {
-                throw new MarshalException("the bytes are corrupt: the stream does not contain exactly one object");
-            }
-            return value;
+        try {
+            return keepsInheritedFields() && StreamMark.isIn(bytes)
+                    ? new InheritedStateReader(streams(), bytes).read()
+                    : readPlain(new ByteArrayInputStream(bytes, from, end - from), pass);
         } catch (IOException | ClassNotFoundException e) {
             for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
                 if (cause instanceof MarshalException refusal) {
@@ -355,6 +426,17 @@ public final class StandardMarshaller implements Marshaller {
                     "the bytes are corrupt, or from another version of a class: "
                             + MarshalException.printable(e.toString()),
                     e);
+        }
+    }
+
+    private Object readPlain(ByteArrayInputStream bytes, ClassFilter.GraphCheck pass)
+            throws IOException, ClassNotFoundException {
+        try (GraphReader in = new GraphReader(bytes, resolver, pass, depthLimit, options.onRead())) {
+            Object value = in.readObject();
+            if (value == null || in.read() >= 0) {
+                throw new MarshalException("the bytes are corrupt: the stream does not contain exactly one object");
+            }
+            return value;
         }
     }
 

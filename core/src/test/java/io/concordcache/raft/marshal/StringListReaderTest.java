@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Lists of strings are read exactly as {@link GraphReader} reads them, or are left to it. */
@@ -107,7 +108,8 @@ class StringListReaderTest {
                 new ByteArrayInputStream(bytes, 1, bytes.length - 1),
                 new ClassResolver(StringListReaderTest.class.getClassLoader(), List.of()),
                 filter.newGraphCheck(),
-                DepthLimit.CLASSIC)) {
+                DepthLimit.CLASSIC,
+                UnaryOperator.identity())) {
             Object read = in.readObject();
             assertThat(in.read()).isNegative();
             return read;

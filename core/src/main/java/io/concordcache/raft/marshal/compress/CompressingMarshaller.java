@@ -2,6 +2,7 @@ package io.concordcache.raft.marshal.compress;
 
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;
+import io.concordcache.raft.marshal.LossDetector;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * {@link io.concordcache.raft.marshal.StandardMarshaller} never do. For values only: the bytes of a key must not depend
  * on a setting.
  */
-public final class CompressingMarshaller implements Marshaller, ValueTemplate.Factory {
+public final class CompressingMarshaller implements Marshaller, LossDetector, ValueTemplate.Factory {
     /** Followed by the uncompressed length as a varint, then an LZ4 block or a Zstandard frame. */
     private static final byte COMPRESSED_LZ4 = 64;
 
@@ -102,5 +103,10 @@ public final class CompressingMarshaller implements Marshaller, ValueTemplate.Fa
     @Override
     public @Nullable ValueTemplate template(Object decoded) {
         return ValueTemplate.of(plain, decoded);
+    }
+
+    @Override
+    public @Nullable String findLoss(Object value) {
+        return LossDetector.findLoss(plain, value);
     }
 }

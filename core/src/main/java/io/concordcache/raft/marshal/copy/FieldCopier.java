@@ -3,6 +3,7 @@ package io.concordcache.raft.marshal.copy;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
+import io.concordcache.raft.marshal.inspect.SerialAccess;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -20,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * exports {@code sun.reflect.ReflectionFactory} for serialization libraries. Thread-safe.
  */
 public final class FieldCopier {
-    /** The first JDK release that warns when a final field is set (JEP 500). */
-    private static final int FINAL_MEANS_FINAL = 26;
 
     private static final MethodType OF_TWO = MethodType.methodType(void.class, Object.class, Object.class);
 
@@ -50,7 +49,7 @@ public final class FieldCopier {
         for (Field field : fields) {
             requireSettable(field, Runtime.version().feature());
         }
-        constructor = serializationConstructor(type, null);
+        constructor = SerialAccess.constructor(type, null);
         setters = new MethodHandle[fields.size()];
         MethodHandle[] copies = new MethodHandle[fields.size()];
         MethodHandles.Lookup lookup = MethodHandles.lookup();
@@ -72,7 +71,7 @@ public final class FieldCopier {
     }
 
     private static void requireSettable(Field field, int jdk) throws IllegalAccessException {
-        if (jdk >= FINAL_MEANS_FINAL && Modifier.isFinal(field.getModifiers())) {
+        if (!SerialAccess.isSettable(field, jdk)) {
             throw new IllegalAccessException("final: " + field);
         }
     }
@@ -82,21 +81,6 @@ public final class FieldCopier {
         return end - from == 1
                 ? steps[from]
                 : MethodHandles.foldArguments(sequence(steps, middle, end), sequence(steps, from, middle));
-    }
-
-    /** @param toRun the constructor to run instead of the class's own; null for the one that deserialization runs */
-    private static Constructor<?> serializationConstructor(Class<?> type, @Nullable Constructor<?> toRun)
-            throws ReflectiveOperationException {
-        Class<?> factoryType = Class.forName("sun.reflect.ReflectionFactory");
-        Object factory = factoryType.getMethod("getReflectionFactory").invoke(null);
-        String name = "newConstructorForSerialization";
-        Object made = toRun == null
-                ? factoryType.getMethod(name, Class.class).invoke(factory, type)
-                : factoryType.getMethod(name, Class.class, Constructor.class).invoke(factory, type, toRun);
-        if (made instanceof Constructor<?> constructor) {
-            return constructor;
-        }
-        throw new NoSuchMethodException("no constructor for deserialization: " + type.getName());
     }
 
     /**
@@ -130,7 +114,7 @@ public final class FieldCopier {
         @Override
         protected Optional<Constructor<?>> computeValue(Class<?> type) {
             try {
-                return Optional.of(serializationConstructor(type, Object.class.getConstructor()));
+                return Optional.of(SerialAccess.constructor(type, Object.class.getConstructor()));
             } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
                 return Optional.empty();
             }

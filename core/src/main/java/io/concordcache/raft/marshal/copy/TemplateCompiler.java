@@ -3,8 +3,11 @@ package io.concordcache.raft.marshal.copy;
 import static java.util.Objects.requireNonNull;
 
 import io.concordcache.raft.marshal.ImmutableTypes;
+import io.concordcache.raft.marshal.InheritedFields;
 import io.concordcache.raft.marshal.LibraryClassAllowList;
+import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.RecordShape;
+import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.copy.JdkContainers.Content;
 import io.concordcache.raft.marshal.copy.JdkContainers.Kind;
 import io.concordcache.raft.marshal.copy.ValueTemplate.Step;
@@ -51,12 +54,14 @@ public final class TemplateCompiler {
     private final List<Object> behindViews = new ArrayList<>();
 
     private boolean mayCopy = true;
+    private boolean copiesInheritedFields;
 
     private TemplateCompiler() {}
 
     /** Returns the template, or null if the value can be neither shared nor copied. */
-    static @Nullable ValueTemplate compile(Object value) {
+    static @Nullable ValueTemplate compile(Object value, StandardMarshaller decoder) {
         TemplateCompiler compiler = new TemplateCompiler();
+        compiler.copiesInheritedFields = MarshalInternals.keepsInheritedFields(decoder);
         try {
             if (!(compiler.visit(value) instanceof Step)) {
                 return ValueTemplate.sharing(value);
@@ -290,7 +295,29 @@ public final class TemplateCompiler {
                 linked[count++] = i;
             }
         }
-        define(step, new BeanRebuilder(copier, prototype, Arrays.copyOf(linked, count)), Arrays.copyOf(parts, count));
+        ObjectCopier bean = new BeanRebuilder(copier, prototype, Arrays.copyOf(linked, count));
+        InheritedFields inherited = copiesInheritedFields ? InheritedFields.of(original) : null;
+        List<Field> data = inherited == null
+                ? List.of()
+                : inherited.withData(original).values().stream()
+                        .filter(inherited::isSettable)
+                        .toList();
+        @Nullable Object[] all = Arrays.copyOf(parts, count + data.size());
+        List<Field> mutable = new ArrayList<>();
+        List<Field> immutable = new ArrayList<>();
+        for (Field field : data) {
+            Object part = visit(FieldLayout.get(field, original));
+            if (part instanceof Step) {
+                mutable.add(field);
+                all[count++] = part;
+            } else {
+                immutable.add(field);
+            }
+        }
+        define(
+                step,
+                data.isEmpty() ? bean : new InheritedFieldCopier(bean, original, immutable, mutable),
+                Arrays.copyOf(all, count));
     }
 
     private static final class BeanRebuilder implements ObjectCopier {

@@ -102,9 +102,9 @@ public final class ValueTemplate {
     public static @Nullable ValueTemplate of(Marshaller marshaller, Object decoded) {
         if (marshaller.isImmutable(decoded.getClass())) {
             return sharing(decoded);
-        } else if (marshaller instanceof StandardMarshaller) {
+        } else if (marshaller instanceof StandardMarshaller standard) {
             // Decoding a compact encoding is as fast as copying it.
-            return BuiltInCodec.of(decoded.getClass()) == null ? TemplateCompiler.compile(decoded) : null;
+            return BuiltInCodec.of(decoded.getClass()) == null ? TemplateCompiler.compile(decoded, standard) : null;
         }
         return marshaller instanceof Factory factory ? factory.template(decoded) : null;
     }

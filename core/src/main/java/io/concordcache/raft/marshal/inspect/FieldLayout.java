@@ -28,6 +28,7 @@ public final class FieldLayout {
     private final List<Field> all = new ArrayList<>();
     private boolean isOpaque;
     private boolean hasWriteHook;
+    private boolean hasWriteReplace;
     private boolean hasReadHook;
     private boolean hasReadResolve;
     private final boolean isFinal;
@@ -55,8 +56,8 @@ public final class FieldLayout {
     }
 
     private void addHooks(Class<?> owner) {
-        hasWriteHook |= FieldTypes.declares(owner, "writeObject", ObjectOutputStream.class)
-                || FieldTypes.declares(owner, "writeReplace");
+        hasWriteReplace |= FieldTypes.declares(owner, "writeReplace");
+        hasWriteHook |= FieldTypes.declares(owner, "writeObject", ObjectOutputStream.class) || hasWriteReplace;
         hasReadResolve |= FieldTypes.declares(owner, "readResolve");
         hasReadHook |= FieldTypes.declares(owner, "readObject", ObjectInputStream.class)
                 || FieldTypes.declares(owner, "readObjectNoData");
@@ -113,6 +114,10 @@ public final class FieldLayout {
     /** Returns whether the class customizes what is written. */
     public boolean hasWriteHook() {
         return hasWriteHook;
+    }
+
+    public boolean hasWriteReplace() {
+        return hasWriteReplace;
     }
 
     /** Returns whether deserialization may substitute another object. */

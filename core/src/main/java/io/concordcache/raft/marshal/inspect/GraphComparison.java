@@ -1,11 +1,13 @@
 package io.concordcache.raft.marshal.inspect;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,20 @@ public abstract class GraphComparison<F> {
 
     /** Returns a hash code that a part is expected to share with its copy, even if it has no {@code equals}. */
     protected abstract int shallowHash(@Nullable Object part);
+
+    /** Returns a container's elements, or null for any other object. */
+    public static @Nullable List<@Nullable Object> elements(Object part) {
+        if (part instanceof Object[] array) {
+            return Arrays.asList(array);
+        } else if (part instanceof Collection<?> collection) {
+            return new ArrayList<>(collection);
+        } else if (part instanceof Map<?, ?> map) {
+            return new ArrayList<>(map.entrySet());
+        } else if (part instanceof Map.Entry<?, ?> entry) {
+            return Arrays.asList(entry.getKey(), entry.getValue());
+        }
+        return part instanceof Optional<?> optional ? Arrays.asList(optional.orElse(null), null) : null;
+    }
 
     /** Stops at the first difference. */
     protected final Result compareInOrder(Collection<?> elements, Collection<?> copies) {

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.Date;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -45,14 +46,24 @@ final class JsonComparison extends GraphComparison<String> {
     /** The properties that the current field ignores in the objects it holds. */
     private Set<String> ignoredByHolder = Set.of();
 
-    private JsonComparison() {}
+    /** Whether lookups, order, nanoseconds and the contents of the JDK's holders count too. */
+    private final boolean isExact;
+
+    private JsonComparison(boolean isExact) {
+        this.isExact = isExact;
+    }
+
+    /** Returns whether the copy has the same data, although it may behave differently. A cache accepts every such value. */
+    static boolean hasSameData(Object original, @Nullable Object copy) {
+        return new JsonComparison(false).compare(original, copy) != Result.DIFFERENT;
+    }
 
     /**
      * Describes the first difference, or returns null if there is none outside the parts that Jackson annotations
      * ignore.
      */
     static @Nullable String firstDifference(Object original, @Nullable Object copy) {
-        JsonComparison comparison = new JsonComparison();
+        JsonComparison comparison = new JsonComparison(true);
         return comparison.compare(original, copy) == Result.DIFFERENT
                 ? Objects.requireNonNullElse(comparison.finding, "a collection would be read with another size")
                 : null;
@@ -74,7 +85,7 @@ final class JsonComparison extends GraphComparison<String> {
         } else if (kindOf(original) != kindOf(copy) || hasComparator(original) != hasComparator(copy)) {
             return differs("a " + original.getClass().getName() + (hasComparator(original) ? " with a comparator" : "")
                     + " would be read as " + copy.getClass().getName());
-        } else if (original instanceof Properties properties && losesDefaults(properties, copy)) {
+        } else if (isExact && original instanceof Properties properties && losesDefaults(properties, copy)) {
             return differs("Properties would be read without their defaults");
         } else if (original instanceof Collection<?> elements && copy instanceof Collection<?> copies) {
             Result result = compareCollections(elements, copies);
@@ -87,9 +98,12 @@ final class JsonComparison extends GraphComparison<String> {
             return result == Result.DIFFERENT ? result : compareAddedFields(original, copy);
         } else if (original instanceof Optional<?> optional && copy instanceof Optional<?> other) {
             return compare(optional.orElse(null), other.orElse(null));
-        } else if (original instanceof AtomicReference<?> reference && copy instanceof AtomicReference<?> other) {
+        } else if (isExact
+                && original instanceof AtomicReference<?> reference
+                && copy instanceof AtomicReference<?> other) {
             return compare(reference.get(), other.get());
-        } else if (original instanceof Map.Entry<?, ?> entry
+        } else if (isExact
+                && original instanceof Map.Entry<?, ?> entry
                 && copy instanceof Map.Entry<?, ?> other
                 && JdkClassAllowList.isJdk(original.getClass())) {
             Result result = compare(entry.getKey(), other.getKey());
@@ -111,10 +125,10 @@ final class JsonComparison extends GraphComparison<String> {
     }
 
     @SuppressWarnings("JavaUtilDate") // applications use Date
-    private static String textOf(Object value) {
+    private String textOf(Object value) {
         if (value instanceof Date date) {
             // Only Timestamp has nanoseconds, and the other java.sql classes do not support toInstant.
-            boolean hasNanos = date.getClass().getName().equals("java.sql.Timestamp");
+            boolean hasNanos = isExact && date.getClass().getName().equals("java.sql.Timestamp");
             return (hasNanos ? date.toInstant() : Instant.ofEpochMilli(date.getTime())).toString();
         }
         return value.toString();
@@ -129,7 +143,7 @@ final class JsonComparison extends GraphComparison<String> {
     /** Tests the behaviour and not the class, because a view hides the class of a case-insensitive or identity map. */
     private Result compareLookups(Collection<?> keys, Predicate<Object> inOriginal, Predicate<Object> inCopy) {
         for (Object key : keys) {
-            if (key instanceof String text && inCopy.test(text)) {
+            if (isExact && key instanceof String text && inCopy.test(text)) {
                 for (String probe : List.of(
                         text.toLowerCase(Locale.ROOT),
                         text.toUpperCase(Locale.ROOT),
@@ -144,10 +158,10 @@ final class JsonComparison extends GraphComparison<String> {
         return Result.EQUAL;
     }
 
-    private static boolean hasComparator(Object object) {
+    private boolean hasComparator(Object object) {
         return (object instanceof SortedSet<?> set && set.comparator() != null)
                 || (object instanceof SortedMap<?, ?> map && map.comparator() != null)
-                || (object instanceof PriorityQueue<?> queue && queue.comparator() != null);
+                || (isExact && object instanceof PriorityQueue<?> queue && queue.comparator() != null);
     }
 
     @SuppressWarnings("ReferenceEquality") // identity is intended
@@ -197,7 +211,7 @@ final class JsonComparison extends GraphComparison<String> {
         if (elements.size() != copies.size()) {
             return differs(elements.size() + " elements would be read as " + copies.size());
         }
-        if (elements instanceof PriorityQueue && copies instanceof Deque) {
+        if (isExact && elements instanceof PriorityQueue && copies instanceof Deque) {
             return differs(
                     "a priority queue would be read as " + copies.getClass().getName());
         }
@@ -209,7 +223,7 @@ final class JsonComparison extends GraphComparison<String> {
         boolean isOrdered = !(copies instanceof Set)
                 || copies instanceof LinkedHashSet
                 || copies instanceof SortedSet
-                || IterationOrder.isDefined(elements);
+                || (isExact && IterationOrder.isDefined(elements));
         return isOrdered ? compareInOrder(elements, copies) : compareUnordered(elements, copies);
     }
 
@@ -217,10 +231,12 @@ final class JsonComparison extends GraphComparison<String> {
     private Result compareUnordered(Collection<?> elements, Collection<?> copies) {
         Map<@Nullable Object, @Nullable Object> copyOf = new HashMap<>();
         Candidates withoutEquals = new Candidates();
+        Set<Class<?>> classesWithoutEquals = new HashSet<>();
         for (Object copy : copies) {
             copyOf.put(copy, copy);
             if (copy != null && KeyComparison.comparesIdentity(kindOf(copy))) {
                 withoutEquals.add(copy);
+                classesWithoutEquals.add(kindOf(copy));
             }
         }
         for (Object element : elements) {
@@ -228,7 +244,10 @@ final class JsonComparison extends GraphComparison<String> {
                 if (compare(element, copyOf.get(element)) == Result.DIFFERENT) {
                     return Result.DIFFERENT;
                 }
-            } else if (element == null || removeMatch(element, withoutEquals.like(element)) == Result.DIFFERENT) {
+            } else if (element == null
+                    || (isExact
+                            ? removeMatch(element, withoutEquals.like(element)) == Result.DIFFERENT
+                            : !classesWithoutEquals.contains(kindOf(element)))) {
                 return differs("a " + kindOf(element).getName()
                         + " in a set or among the keys of a map would be read as" + " an unequal object");
             }
@@ -275,7 +294,8 @@ final class JsonComparison extends GraphComparison<String> {
         Result result = map.size() == copies.size()
                 ? compareUnordered(map.keySet(), copies.keySet())
                 : differs(map.size() + " entries of a map would be read as " + copies.size());
-        if (result != Result.DIFFERENT
+        if (isExact
+                && result != Result.DIFFERENT
                 && IterationOrder.isDefined(map.keySet())
                 && compareInOrder(map.keySet(), copies.keySet()) == Result.DIFFERENT) {
             return differs("a " + map.getClass().getName() + " would be read in another order");

@@ -4,6 +4,7 @@ import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.BuiltInCodec;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;
+import io.concordcache.raft.marshal.LossDetector;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.Marshaller;
@@ -17,14 +18,17 @@ import java.io.Serializable;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -32,9 +36,9 @@ import org.slf4j.Logger;
  * Encodes values of declared types as JSON, using Jackson 3 or 2. The encoding is a tag, the name of the declared type,
  * and the JSON text. The name only selects among the declared types and is never used to load a class. Strings,
  * numbers, dates, exceptions and Spring's {@code NullValue} are delegated to the standard marshaller, which also reads
- * any values it wrote earlier. So are values that JSON would change, where possible. Thread-safe.
+ * any values it wrote earlier. So are values or parts that JSON would change, where possible. Thread-safe.
  */
-public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
+public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemplate.Factory {
 
     private static final Logger LOG = Log.of(JsonMarshaller.class);
     private static final Set<Class<?>> UNSPECIFIC = Set.of(Object.class, Serializable.class, Comparable.class);
@@ -43,6 +47,7 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
     private final JsonCodec codec;
     private final StandardMarshaller standard;
     private final AtomicBoolean hasLoggedFallback = new AtomicBoolean();
+    private final AtomicBoolean hasLoggedLoss = new AtomicBoolean();
 
     /** The declared types by name. */
     private final Map<String, Type> declared = new TreeMap<>();
@@ -115,6 +120,24 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
         if (isLeftToStandard(value)) {
             return standard.marshal(value);
         }
+        return encode(value, loss -> {
+            if (!hasLoggedLoss.getAndSet(true)) {
+                LOG.warn("A cached value differs from the original, because {}", loss);
+            }
+        });
+    }
+
+    @Override
+    public @Nullable String findLoss(Object value) {
+        if (isLeftToStandard(value)) {
+            return LossDetector.findLoss(standard, value);
+        }
+        List<String> losses = new ArrayList<>();
+        var unused = encode(value, losses::add);
+        return losses.isEmpty() ? null : losses.get(0);
+    }
+
+    private byte[] encode(Object value, Consumer<String> onLoss) {
         List<Type> candidates = declared.values().stream()
                 .filter(type -> raw(type).isInstance(value))
                 .sorted(Comparator.comparing((Type type) -> raw(type) != value.getClass())
@@ -131,6 +154,12 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
         byte[] serialized = first == null ? null : writeStandard(value, first);
         if (serialized != null) {
             return serialized;
+        }
+        for (Type type : candidates) {
+            byte[] patched = writePatched(value, type, Objects.requireNonNull(first), onLoss);
+            if (patched != null) {
+                return patched;
+            }
         }
         throw first != null
                 ? first
@@ -163,6 +192,38 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
         }
     }
 
+    /** Returns JSON with a {@link JsonPatch}, or without if that does not restore the value either; null if JSON loses data. */
+    private byte @Nullable [] writePatched(Object value, Type type, MarshalException refusal, Consumer<String> onLoss) {
+        byte[] name = StringCodec.encode(type.getTypeName());
+        byte[] json;
+        Object copy;
+        try {
+            json = codec.write(value, type);
+            copy = codec.read(json, 0, type);
+            if (!JsonComparison.hasSameData(value, copy)) {
+                return null;
+            }
+        } catch (IOException | RuntimeException | StackOverflowError e) {
+            return null; // the refusal has the cause
+        }
+        try {
+            Object[] patch = JsonPatch.between(value, copy, part -> writeStandard(part, refusal) != null);
+            byte[] bytes = new EncodingWriter(Tag.JSON, 2 * json.length)
+                    .writeNested(StringCodec.encode(JsonPatch.NAME))
+                    .writeNested(name)
+                    .writeNested(standard.marshal(patch))
+                    .writeRaw(json)
+                    .toBytes();
+            if (JsonComparison.firstDifference(value, unmarshal(bytes)) == null) {
+                return bytes;
+            }
+        } catch (RuntimeException | StackOverflowError e) {
+            LOG.debug("The JSON of {} cannot be patched", type, e);
+        }
+        onLoss.accept(String.valueOf(refusal.getMessage()));
+        return encoding(type, json);
+    }
+
     private byte[] write(Object value, Type type) {
         String refusal = "an object of " + value.getClass() + " cannot be stored as JSON of " + type.getTypeName();
         byte[] json;
@@ -180,6 +241,10 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
                             + " or exclude the field with transient or @JsonIgnore",
                     null);
         }
+        return encoding(type, json);
+    }
+
+    private static byte[] encoding(Type type, byte[] json) {
         return new EncodingWriter(Tag.JSON, json.length + 63)
                 .writeNested(StringCodec.encode(type.getTypeName()))
                 .writeRaw(json)
@@ -199,6 +264,11 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
         }
         EncodingReader body = new EncodingReader(bytes, 1, bytes.length);
         String name = MarshalInternals.nestedString(bytes, body);
+        byte[] patch = null;
+        if (name.equals(JsonPatch.NAME)) {
+            name = MarshalInternals.nestedString(bytes, body);
+            patch = body.readBytes(body.readCount());
+        }
         Type type = declared.get(name);
         if (type == null) {
             throw MarshalException.ofOtherVersion(
@@ -207,6 +277,9 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
         Object value;
         try {
             value = codec.read(bytes, body.position(), type);
+            if (patch != null && value != null) {
+                value = JsonPatch.apply((Object[]) standard.unmarshal(patch), value);
+            }
         } catch (IOException | RuntimeException | StackOverflowError e) {
             throw MarshalException.ofOtherVersion(
                     "the JSON is corrupt, or from another version of " + name + ": "

@@ -43,7 +43,10 @@ public final class StoredValueFormatter {
             case Tag.ENUM -> simple(string(bytes, body)) + "." + string(bytes, body);
             case Tag.RECORD -> record(bytes, body, depth);
             case Tag.JSON -> {
-                body.skip(body.readCount());
+                if (string(bytes, body).equals(JsonPatch.NAME)) {
+                    body.skip(body.readCount());
+                    body.skip(body.readCount());
+                }
                 yield new String(body.readRest(), StandardCharsets.UTF_8);
             }
             default -> {

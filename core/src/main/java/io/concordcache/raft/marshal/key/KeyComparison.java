@@ -2,6 +2,7 @@ package io.concordcache.raft.marshal.key;
 
 import io.concordcache.raft.marshal.GraphLimits;
 import io.concordcache.raft.marshal.ImmutableTypes;
+import io.concordcache.raft.marshal.IsolatedCall;
 import io.concordcache.raft.marshal.StableKeyTypes;
 import io.concordcache.raft.marshal.copy.FieldCopier;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
@@ -12,7 +13,6 @@ import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -20,7 +20,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.Spliterator;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +44,7 @@ public final class KeyComparison extends GraphComparison<Object> {
     };
 
     private final boolean holdsUrl;
+    private final boolean comparesOrder;
     private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
 
     /** Maps each part to the copy found to have the same content. */
@@ -52,7 +52,8 @@ public final class KeyComparison extends GraphComparison<Object> {
 
     private int steps;
 
-    private KeyComparison(boolean holdsUrl) {
+    private KeyComparison(boolean holdsUrl, boolean comparesOrder) {
+        this.comparesOrder = comparesOrder;
         this.holdsUrl = holdsUrl;
     }
 
@@ -62,7 +63,15 @@ public final class KeyComparison extends GraphComparison<Object> {
      * @param holdsUrl if true, everything is compared by content, since {@code equals} would query DNS
      */
     static @Nullable Object findLoss(Object key, Object copy, boolean holdsUrl) {
-        KeyComparison comparison = new KeyComparison(holdsUrl);
+        return findLoss(key, copy, new KeyComparison(holdsUrl, true));
+    }
+
+    /** Like {@code findLoss}, but ignores the order of sets and maps in classes without {@code equals}. */
+    static @Nullable Object findLossExceptOrder(Object key, Object copy, boolean holdsUrl) {
+        return findLoss(key, copy, new KeyComparison(holdsUrl, false));
+    }
+
+    private static @Nullable Object findLoss(Object key, Object copy, KeyComparison comparison) {
         try {
             return comparison.compare(key, copy) == Result.DIFFERENT
                     ? Objects.requireNonNullElse(comparison.finding, key)
@@ -181,8 +190,8 @@ public final class KeyComparison extends GraphComparison<Object> {
             boolean isPreserved = (compareFields(part, copy, layout.transients()) != Result.DIFFERENT
                             || areTransientsMemoized(part, copy))
                     && layout.all().stream()
-                            .allMatch(field ->
-                                    isOrderDetermined(FieldLayout.get(field, part), FieldLayout.get(field, copy)));
+                            .allMatch(field -> !comparesOrder
+                                    || isOrderDetermined(FieldLayout.get(field, part), FieldLayout.get(field, copy)));
             return isPreserved ? Result.SAME_CONTENT : Result.DIFFERENT;
         }
         boolean ignoresTransients =
@@ -275,20 +284,6 @@ public final class KeyComparison extends GraphComparison<Object> {
             result = result.and(compare(FieldLayout.get(field, part), FieldLayout.get(field, copy)));
         }
         return result;
-    }
-
-    /** Returns a container's elements, or null for any other object. */
-    private static @Nullable List<@Nullable Object> elements(Object part) {
-        if (part instanceof Object[] array) {
-            return Arrays.asList(array);
-        } else if (part instanceof Collection<?> collection) {
-            return new ArrayList<>(collection);
-        } else if (part instanceof Map<?, ?> map) {
-            return new ArrayList<>(map.entrySet());
-        } else if (part instanceof Map.Entry<?, ?> entry) {
-            return Arrays.asList(entry.getKey(), entry.getValue());
-        }
-        return part instanceof Optional<?> optional ? Arrays.asList(optional.orElse(null), null) : null;
     }
 
     private Result compareUnordered(List<@Nullable Object> elements, List<@Nullable Object> copies) {

@@ -1,9 +1,12 @@
 package io.concordcache.raft.marshal.key;
 
+import io.concordcache.raft.marshal.GraphOptions;
+import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StableKeyTypes;
 import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.raft.marshal.StreamMark;
 import io.concordcache.raft.marshal.Tag;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,11 +28,34 @@ public final class KeyMarshaller implements Marshaller {
     private final StandardMarshaller standard;
     private final String declared;
     private final boolean asBefore;
+    private final boolean acceptsOrder;
 
     private KeyMarshaller(StandardMarshaller standard, Class<?> declared, boolean asBefore) {
         this.standard = standard;
         this.declared = declared.descriptorString();
         this.asBefore = asBefore;
+        this.acceptsOrder = false;
+    }
+
+    private KeyMarshaller(KeyMarshaller basic) {
+        this.standard = MarshalInternals.with(
+                basic.standard, new GraphOptions(CachedHashCode::remove, CachedHashCode::restore, 0));
+        this.declared = basic.declared;
+        this.asBefore = basic.asBefore;
+        this.acceptsOrder = true;
+    }
+
+    /**
+     * Returns a marshaller for keys that an application passes to a cache. It omits cached hash codes that differ between JVMs, and gives a key
+     * whose order may matter an {@linkplain #isOrdered ordered} encoding instead of rejecting it.
+     */
+    public KeyMarshaller forApplicationKeys() {
+        return new KeyMarshaller(this);
+    }
+
+    /** Returns whether the encoding keeps the order of the key's sets and maps. No release rewrites such an encoding to a canonical one. */
+    public static boolean isOrdered(byte[] encoding) {
+        return StreamMark.isIn(encoding);
     }
 
     /** @param declared the declared key type; decoded keys remain instances of it */
@@ -103,9 +129,18 @@ public final class KeyMarshaller implements Marshaller {
             return new Encodings(only, List.of(only), false);
         }
         KeyVerifier verifier = new KeyVerifier(standard);
-        Encodings names = encodings(key, MarshalInternals.marshal(standard, key, verifier));
-        verifier.verify(key, names.all().get(0));
-        return names;
+        byte[] written = MarshalInternals.marshal(standard, key, verifier);
+        Encodings names = encodings(key, written);
+        try {
+            verifier.verify(key, names.all().get(0));
+            return names;
+        } catch (MarshalException e) {
+            if (!acceptsOrder || !verifier.losesOnlyOrder(key, names.all().get(0))) {
+                throw e;
+            }
+            byte[] ordered = StreamMark.addTo(KeyStreamCanonicalizer.keepingOrder(written, declared));
+            return new Encodings(ordered, List.of(ordered), false);
+        }
     }
 
     private Encodings encodings(Object key, byte[] before) {

@@ -60,6 +60,7 @@ final class KeyStreamCanonicalizer {
     private final List<@Nullable Object> handles = new ArrayList<>();
     private final Map<Shape, Node> nodes = new HashMap<>();
     private int depth;
+    private boolean keepsOrder;
     /** Whether the canonical form differs from the input. */
     private boolean changed;
     /** The number of repeated occurrences of parts. */
@@ -153,7 +154,18 @@ final class KeyStreamCanonicalizer {
         if (bytes.length < 6 || bytes[0] != Tag.SERIALIZED) {
             return null;
         }
+        return read(bytes, type, new KeyStreamCanonicalizer(bytes, StreamCollections.USUAL));
+    }
+
+    /** Returns the canonical form, except that ordered sets and maps keep their class and order. */
+    static byte[] keepingOrder(byte[] bytes, String type) {
         KeyStreamCanonicalizer stream = new KeyStreamCanonicalizer(bytes, StreamCollections.USUAL);
+        stream.keepsOrder = true;
+        Forms forms = read(bytes, type, stream);
+        return forms == null ? bytes : forms.canonical();
+    }
+
+    private static @Nullable Forms read(byte[] bytes, String type, KeyStreamCanonicalizer stream) {
         try {
             if (stream.in.readInt() != 0xACED0005) {
                 return null;
@@ -391,18 +403,23 @@ final class KeyStreamCanonicalizer {
         collections = true;
         Node node = (Node) value;
         Kind kind = content.kind();
-        if (kind.fields.contains(fieldType)) {
+        Node ordered = keepsOrder && kind != Kind.LIST ? StreamCollections.orderedSource(node) : null;
+        if (ordered != null && kind.fields.contains(fieldType)) {
+            changed = true;
+            node = ordered;
+        } else if (kind.fields.contains(fieldType)) {
             lists |= kind == Kind.LIST;
             return rewritten(node, kind.type, StreamCollections.parts(widenElements(node, content)));
         }
-        // The field requires this class, so keep it and normalize only the order.
+        // Keep the class, and normalize only the capacity and an order that does not count.
+        List<Object> normalized =
+                ordered == null ? StreamCollections.parts(content) : StreamCollections.partsInOrder(content);
         return switch (node.typeName()) {
             case "java.util.HashSet", "java.util.LinkedHashSet", "java.util.HashMap" ->
-                rewritten(node, node.type, StreamCollections.parts(content));
+                rewritten(node, node.type, normalized);
             case "java.util.LinkedHashMap" -> {
-                List<Object> parts = StreamCollections.parts(content);
-                parts.add(node.parts.get(node.parts.size() - 1));
-                yield rewritten(node, node.type, parts);
+                normalized.add(node.parts.get(node.parts.size() - 1));
+                yield rewritten(node, node.type, normalized);
             }
             default -> node;
         };

@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal.key;
 
+import io.concordcache.raft.marshal.IsolatedCall;
 import io.concordcache.raft.marshal.LibraryClassAllowList;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
@@ -55,6 +56,8 @@ final class KeyVerifier implements Consumer<Object> {
     /** Whether canonicalization discards the iteration order of a part. */
     private boolean losesOrder;
 
+    private boolean holdsLinkedTable;
+
     /** Whether a part is a JDK collection without {@code equals}, such as {@code unmodifiableCollection}. */
     private boolean holdsView;
 
@@ -67,8 +70,8 @@ final class KeyVerifier implements Consumer<Object> {
     @Override
     public void accept(Object part) {
         if (JdkClassAllowList.isJdk(part.getClass())) {
-            losesOrder |= part instanceof LinkedHashSet
-                    || part instanceof LinkedHashMap
+            holdsLinkedTable |= part instanceof LinkedHashSet || part instanceof LinkedHashMap;
+            losesOrder |= holdsLinkedTable
                     || part instanceof CopyOnWriteArraySet
                     || (part instanceof SortedSet<?> set && set.comparator() != null)
                     || (part instanceof SortedMap<?, ?> map && map.comparator() != null);
@@ -100,6 +103,23 @@ final class KeyVerifier implements Consumer<Object> {
             if (IS_APPLICATION_DATA.get(part.getClass())) {
                 KeyEqualityCheck.checkOnce(marshaller, part);
             }
+        }
+    }
+
+    /** After {@link #verify} has failed: returns whether an encoding that keeps the order of sets and maps identifies the key. */
+    boolean losesOnlyOrder(Object key, byte[] canonical) {
+        parts.forEach(this::verifyInheritedFields);
+        parts.forEach(this::verifyRestoredFields);
+        boolean mayLoseMore = (holdsLinkedTable && !parts.isEmpty())
+                || parts.stream().anyMatch(part -> mayLoseState(part, key))
+                || !KeyFingerprint.isTransparent(key);
+        try {
+            return !mayLoseMore
+                    || KeyComparison.findLossExceptOrder(
+                                    key, marshaller.unmarshal(canonical), holdsUrl && !holdsLinkedTable)
+                            == null;
+        } catch (MarshalException unreadable) {
+            return false;
         }
     }
 

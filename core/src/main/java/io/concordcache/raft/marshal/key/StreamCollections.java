@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Extracts the contents of JDK collections from a serialization stream, and builds their canonical forms. */
@@ -24,6 +25,10 @@ final class StreamCollections {
     static final String OBJECT_TYPE = "Ljava/lang/Object;";
 
     private static final String SYNCHRONIZED = "java.util.Collections$Synchronized";
+    private static final Pattern WRAPPER =
+            Pattern.compile("java\\.util\\.Collections\\$(Unmodifiable|Synchronized|Checked)");
+    private static final Pattern ORDERED = Pattern.compile(
+            "java\\.util\\.(LinkedHash|Tree|concurrent\\.(ConcurrentSkipList|CopyOnWriteArray))(Set|Map)");
     /** The default load factor of hash tables, 0.75f, as float bits. */
     private static final int THREE_QUARTERS = 0x3F400000;
 
@@ -89,6 +94,31 @@ final class StreamCollections {
 
     /** Returns the stream elements of the canonical collection with this content. */
     static List<Object> parts(Content content) {
+        return partsInOrder(
+                switch (content.kind) {
+                    case SET -> new Content(Kind.SET, sorted(content.elements, 1));
+                    case MAP -> new Content(Kind.MAP, sorted(content.elements, 2));
+                    case LIST, ENTRY -> content;
+                });
+    }
+
+    /** Returns the set or map without its wrappers, or null if it has no defined order. */
+    static @Nullable Node orderedSource(Node node) {
+        String name = node.typeName();
+        if (name.equals("java.util.Collections$SetFromMap")) {
+            return orderedSource((Node) node.parts.get(0)) == null ? null : node;
+        } else if (WRAPPER.matcher(name).lookingAt()) {
+            for (Object part : node.parts) {
+                if (part instanceof Node backing && backing.code == StreamElements.OBJECT) {
+                    return orderedSource(backing);
+                }
+            }
+        }
+        return ORDERED.matcher(name).matches() ? node : null;
+    }
+
+    /** Like {@link #parts}, without sorting. */
+    static List<Object> partsInOrder(Content content) {
         List<Object> elements = content.elements;
         int size = elements.size();
         List<Object> parts = new ArrayList<>();
@@ -101,14 +131,14 @@ final class StreamCollections {
             }
             case SET -> {
                 parts.add(new Block(ints(tableFor(size), THREE_QUARTERS, size)));
-                parts.addAll(sorted(elements, 1));
+                parts.addAll(elements);
                 parts.add(Mark.END);
             }
             case MAP -> {
                 int table = tableFor(size / 2);
                 parts.add(ints(THREE_QUARTERS, size == 0 ? 0 : table / 4 * 3));
                 parts.add(new Block(ints(table, size / 2)));
-                parts.addAll(sorted(elements, 2));
+                parts.addAll(elements);
                 parts.add(Mark.END);
             }
             case ENTRY -> parts.addAll(elements);

@@ -328,7 +328,7 @@ class JsonMarshallerTest {
 
     @ParameterizedTest
     @FieldSource("CODECS")
-    void aPartThatWouldBehaveDifferentlyIsRefused(JsonCodec codec) {
+    void aPartThatWouldBehaveDifferentlyIsRestoredOrReported(JsonCodec codec) {
         JsonMarshaller json = json(codec, Parts.class);
         Properties defaults = new Properties();
         defaults.setProperty("a", "b");
@@ -348,10 +348,34 @@ class JsonMarshallerTest {
         assertThat(changes.keySet()).allSatisfy(field -> {
             Parts value = new Parts();
             changes.get(field).accept(value);
-            assertThatThrownBy(() -> json.marshal(value))
-                    .hasMessageContaining("(in " + field + ")")
-                    .matches(e -> ((MarshalException) e).isUnrepresentable());
+            String difference = JsonComparison.firstDifference(value, json.unmarshal(json.marshal(value)));
+            if (field.equals("children") || field.equals("byIdentity")) {
+                assertThat(json.findLoss(value)).contains(difference);
+            } else {
+                assertThat(difference).isNull();
+                assertThat(json.findLoss(value)).isNull();
+            }
         });
+    }
+
+    record Report(@JsonIgnore String password, Map<String, List<Parts>> sections) {}
+
+    @ParameterizedTest
+    @FieldSource("CODECS")
+    void nestedRowsAreRestoredWithoutIgnoredProperties(JsonCodec codec) {
+        JsonMarshaller json = json(codec, Report.class);
+        Parts parts = new Parts();
+        parts.row = caseInsensitiveRow();
+        byte[] bytes = json.marshal(new Report("secret", Map.of("a", List.of(new Parts(), parts))));
+        assertThat(((Report) json.unmarshal(bytes))
+                        .sections()
+                        .get("a")
+                        .get(1)
+                        .row
+                        .get("id"))
+                .isEqualTo(1);
+        assertThat(bytes).asString().doesNotContain("secret");
+        assertThat(StoredValueFormatter.of(bytes)).startsWith("{\"sections\"");
     }
 
     @ParameterizedTest

@@ -1,6 +1,5 @@
-package io.concordcache.raft.marshal.key;
+package io.concordcache.raft.marshal;
 
-import io.concordcache.raft.marshal.GraphLimits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -9,16 +8,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs application code with or without the thread-locals of the caller. */
-final class IsolatedCall {
+public final class IsolatedCall {
     private IsolatedCall() {}
 
     /** Returns the result, or null if the call fails. */
-    static @Nullable Object onThisThread(Supplier<Object> call) {
+    public static @Nullable Object onThisThread(Supplier<Object> call) {
         return resultOrNull(call, Runnable::run);
     }
 
     /** Returns the result, or null if the call fails or exceeds the time limit. The wait is uninterruptible. */
-    static @Nullable Object withoutThreadLocals(Supplier<Object> call) {
+    public static @Nullable Object withoutThreadLocals(Supplier<Object> call) {
         return resultOrNull(call, task -> {
             Thread thread = new Thread(null, task, "concord-key-check", 0, false);
             thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());

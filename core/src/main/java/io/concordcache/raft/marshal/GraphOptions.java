@@ -1,0 +1,33 @@
+package io.concordcache.raft.marshal;
+
+import java.util.function.UnaryOperator;
+
+/**
+ * Where a {@link StandardMarshaller} departs from Java serialization. Internal to Concord.
+ *
+ * @param onWrite replaces each object before it is written
+ * @param onRead replaces each object that was read from a stream without inherited fields
+ * @param inheritedLimit the size in bytes up to which a value is written with its {@link InheritedFields}; 0 for never
+ */
+public record GraphOptions(UnaryOperator<Object> onWrite, UnaryOperator<Object> onRead, int inheritedLimit) {
+    static final GraphOptions NONE = forValues(0);
+
+    /** Returns the options for the values of a cache. */
+    public static GraphOptions forValues(int maxBytes) {
+        return new GraphOptions(UnaryOperator.identity(), UnaryOperator.identity(), maxBytes);
+    }
+
+    /** Like {@link #forValues}, but a value that an earlier release has stored without its inherited data is a miss. */
+    public static GraphOptions forMethodResults(int maxBytes) {
+        return new GraphOptions(UnaryOperator.identity(), GraphOptions::requireComplete, maxBytes);
+    }
+
+    private static Object requireComplete(Object part) {
+        InheritedFields fields = InheritedFields.of(part);
+        if (fields != null && fields.mayHaveLostData(part)) {
+            throw MarshalException.ofOtherVersion(
+                    "an object of " + part.getClass() + " was stored without its inherited fields", null);
+        }
+        return part;
+    }
+}

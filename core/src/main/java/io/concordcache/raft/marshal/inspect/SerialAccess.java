@@ -1,0 +1,47 @@
+package io.concordcache.raft.marshal.inspect;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import org.jspecify.annotations.Nullable;
+
+/** Creates instances and sets fields as deserialization does. */
+public final class SerialAccess {
+    /** The first JDK release that warns when a final field is set (JEP 500). */
+    private static final int FINAL_MEANS_FINAL = 26;
+
+    private SerialAccess() {}
+
+    /** Returns a constructor that runs {@code toRun} or, if that is null, the one that deserialization runs. */
+    public static Constructor<?> constructor(Class<?> type, @Nullable Constructor<?> toRun)
+            throws ReflectiveOperationException {
+        Class<?> factoryType = Class.forName("sun.reflect.ReflectionFactory");
+        Object factory = factoryType.getMethod("getReflectionFactory").invoke(null);
+        String name = "newConstructorForSerialization";
+        Object made = toRun == null
+                ? factoryType.getMethod(name, Class.class).invoke(factory, type)
+                : factoryType.getMethod(name, Class.class, Constructor.class).invoke(factory, type, toRun);
+        if (made instanceof Constructor<?> constructor) {
+            return constructor;
+        }
+        throw new NoSuchMethodException("no constructor for deserialization: " + type.getName());
+    }
+
+    public static boolean isSettable(Field field) {
+        return isSettable(field, Runtime.version().feature());
+    }
+
+    /** Returns whether this release of the JDK sets the field without a warning. */
+    public static boolean isSettable(Field field, int jdk) {
+        return jdk < FINAL_MEANS_FINAL || !Modifier.isFinal(field.getModifiers());
+    }
+
+    /** Sets a field of a {@link FieldLayout}. */
+    public static void set(Field field, Object owner, @Nullable Object value) {
+        try {
+            field.set(owner, value);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("field is unexpectedly inaccessible: " + field, e);
+        }
+    }
+}
