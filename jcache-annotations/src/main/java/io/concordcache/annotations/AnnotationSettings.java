@@ -64,7 +64,7 @@ public record AnnotationSettings(
     public enum OnUnavailable {
         /** The method runs, and its result is not cached. */
         RUN_METHOD,
-        /** The call throws. */
+        /** The call throws. So does any call whose value the cache rejects. */
         FAIL
     }
 

@@ -140,7 +140,12 @@ public final class CacheMethods implements AutoCloseable {
         private synchronized Handlers<A> makeHandlers() {
             Handlers<A> made = handlers;
             if (made == null) {
-                ResolvedMethod<A> resolved = new ResolvedMethod<>(method, components, namedCaches, meters);
+                ResolvedMethod<A> resolved = new ResolvedMethod<>(
+                        method,
+                        components,
+                        namedCaches,
+                        meters,
+                        shared.outages().onUnstorable());
                 made = new Handlers<>(
                         new CacheResultHandler<>(resolved, shared),
                         new PutRemoveHandler<>(resolved, shared.transactions(), shared.completions()));

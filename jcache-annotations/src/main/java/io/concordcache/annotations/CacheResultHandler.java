@@ -1,6 +1,7 @@
 package io.concordcache.annotations;
 
 import io.concordcache.transactions.CacheAccess;
+import io.concordcache.transactions.CacheTarget;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.GuardedLoad;
 import java.lang.annotation.Annotation;
@@ -216,7 +217,10 @@ final class CacheResultHandler<A extends Annotation> {
             } catch (Throwable e) {
                 if (exceptions != null && ofException != null && method.filter().accepts(e)) {
                     loads.add(ofException);
-                    resolved.cacheException(exceptions, e, value -> storeOrSkip(ofException, value));
+                    resolved.cacheException(
+                            exceptions,
+                            e,
+                            value -> storeOrSkip(resolved.exceptionTarget(exceptions), ofException, value));
                 }
                 throw e;
             }
@@ -261,15 +265,15 @@ final class CacheResultHandler<A extends Annotation> {
         }
 
         private void cacheResult(GuardedLoad load, @Nullable Object result) {
-            resolved.cacheResult(resolved.target(call, cache), result, value -> storeOrSkip(load, value));
+            CacheTarget target = resolved.target(call, cache);
+            resolved.cacheResult(target, result, value -> storeOrSkip(target, load, value));
         }
 
-        private boolean storeOrSkip(GuardedLoad load, Object value) {
+        private boolean storeOrSkip(CacheTarget target, GuardedLoad load, Object value) {
             try {
                 return load.store(value);
             } catch (CacheException e) {
-                if (outages.tolerates(e, resolved.meter)
-                        || resolved.target(call, cache).isUncacheable(key, e)) {
+                if (outages.tolerates(e, resolved.meter) || target.isUncacheable(key, e)) {
                     return false;
                 }
                 throw e;

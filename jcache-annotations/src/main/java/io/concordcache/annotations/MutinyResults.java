@@ -20,7 +20,23 @@ final class MutinyResults {
         Object around(Invocation subscribe) throws Exception;
     }
 
+    /** The class of a {@code Uni} that already has its item. */
+    private static final Class<?> RESOLVED = resolvedClass();
+
     private MutinyResults() {}
+
+    private static Class<?> resolvedClass() {
+        Class<?> resolved = Uni.createFrom().item(true).getClass();
+        if (resolved.isInstance(Uni.createFrom().item(() -> true))
+                || !resolved.isInstance(Uni.createFrom().voidItem())) {
+            System.getLogger(CacheMethods.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "This version of Mutiny, or a UniInterceptor, hides whether a Uni already has its item. A method that returns one changes its cache only when it is subscribed to.");
+            return Void.class;
+        }
+        return resolved;
+    }
 
     static Object uni(Invocation method, Interception interception) {
         return intercept(Uni.createFrom().<Object>deferred(() -> invokeUni(method)), interception);
@@ -29,7 +45,7 @@ final class MutinyResults {
     /** A method that returns a plain item has done its work, even if nobody subscribes. Its key is removed as after a cancellation. */
     @SuppressWarnings("FutureReturnValueIgnored") // a subscriber gets the outcome of its own change
     static void invalidateIfResolved(Invocation outcome, Interception change) {
-        if (invokeUni(outcome).getClass().getSimpleName().equals("UniCreateFromKnownItem")) {
+        if (invokeUni(outcome).getClass() == RESOLVED) {
             var unused = Stages.of(
                     () -> change.around(() -> CompletableFuture.failedFuture(new SingleFlight.AbandonedException())));
         }

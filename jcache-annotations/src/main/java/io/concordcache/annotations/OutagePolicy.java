@@ -2,6 +2,7 @@ package io.concordcache.annotations;
 
 import io.concordcache.transactions.CacheAccess;
 import io.concordcache.transactions.CacheFailures;
+import io.concordcache.transactions.CacheTarget;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,12 @@ final class OutagePolicy {
 
     OutagePolicy(AnnotationSettings.OnUnavailable choice) {
         this.choice = choice;
+    }
+
+    CacheTarget.OnUnstorable onUnstorable() {
+        return choice == AnnotationSettings.OnUnavailable.FAIL
+                ? CacheTarget.OnUnstorable.FAIL
+                : CacheTarget.OnUnstorable.RUN_UNCACHED;
     }
 
     /** Returns whether the call should proceed after this cache failure, and if so records a fallback. */

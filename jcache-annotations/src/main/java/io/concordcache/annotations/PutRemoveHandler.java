@@ -88,7 +88,7 @@ final class PutRemoveHandler<A extends Annotation> {
         Predicate<Object> storeResult = change.beginReload(change.target, change.cache);
         Predicate<Object> storeException = exceptions == null
                 ? value -> false
-                : change.beginReload(resolved.target(context, exceptions), exceptions);
+                : change.beginReload(resolved.exceptionTarget(exceptions), exceptions);
         return change.around(
                 () -> {
                     try {
@@ -177,7 +177,7 @@ final class PutRemoveHandler<A extends Annotation> {
             return store(target, known -> {
                 CacheTransaction transaction = transaction();
                 if (transaction == null) {
-                    return target.put(known, value);
+                    return target.putResult(known, value);
                 }
                 transaction.put(target, known, value);
                 call.dropIfRolledBack(target, known);
@@ -209,8 +209,9 @@ final class PutRemoveHandler<A extends Annotation> {
             CacheAccess.Load load = fence(into, opened);
             return value -> store(
                     into,
-                    known -> into.replace(
+                    known -> into.putResult(
                             known,
+                            value,
                             access ->
                                     load != null && load.prepare().apply(value).getAsBoolean()));
         }

@@ -31,6 +31,7 @@ final class ResolvedMethod<A extends Annotation> {
     final @Nullable CacheResolver exceptionResolver;
     final MethodMeter meter;
     private final @Nullable CacheKeyGenerator generator;
+    private final CacheTarget.OnUnstorable onUnstorable;
 
     private final AtomicBoolean warnedOfUncacheable = new AtomicBoolean();
     private final AtomicBoolean loggedNull = new AtomicBoolean();
@@ -40,7 +41,12 @@ final class ResolvedMethod<A extends Annotation> {
 
     /** Obtains beans from the container, which may call annotated methods in turn. */
     ResolvedMethod(
-            CacheMethod<A> method, Components components, CacheResolverFactory namedCaches, MethodMeters meters) {
+            CacheMethod<A> method,
+            Components components,
+            CacheResolverFactory namedCaches,
+            MethodMeters meters,
+            CacheTarget.OnUnstorable onUnstorable) {
+        this.onUnstorable = onUnstorable;
         this.method = method;
         Supplier<CacheResolverFactory> factories = () -> method.resolverFactory() == CacheResolverFactory.class
                 ? namedCaches
@@ -190,7 +196,13 @@ final class ResolvedMethod<A extends Annotation> {
         return CacheTarget.of(
                 cache == null ? method.getCacheName() : cache.getName(),
                 () -> cache == null ? cacheUnlessFull(resolver, call) : cache,
-                warnedOfUncacheable);
+                warnedOfUncacheable,
+                onUnstorable);
+    }
+
+    /** Returns the target for an exception cache, whose failures {@link #cacheException} reports. */
+    CacheTarget exceptionTarget(Cache<?, ?> cache) {
+        return CacheTarget.of(cache.getName(), () -> cache, warnedOfUncacheable, CacheTarget.OnUnstorable.FAIL);
     }
 
     /** Passes a method's result to {@code store}, unless it is null. */

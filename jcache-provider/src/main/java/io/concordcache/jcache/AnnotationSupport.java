@@ -3,8 +3,10 @@ package io.concordcache.jcache;
 import io.concordcache.jcache.operation.CacheUpdate;
 import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.Refresher;
+import io.concordcache.raft.config.SingleNodeFilterMode;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -18,6 +20,11 @@ import org.jspecify.annotations.Nullable;
  * notify listeners like those of the cache.
  */
 public final class AnnotationSupport {
+    /** Declared as a value type of each cache in which annotated methods store their results. */
+    public static final Type METHOD_RESULTS = MethodResults.class;
+
+    private enum MethodResults {}
+
     private final ConcordCache<Object, Object> cache;
     private final CacheComponents<Object, Object> open;
 
@@ -29,6 +36,28 @@ public final class AnnotationSupport {
 
     public EntryCodec<Object, Object> codec() {
         return open.binding;
+    }
+
+    private ConcordCacheManager manager() {
+        return cache.getCacheManager().unwrap(ConcordCacheManager.class);
+    }
+
+    public boolean holdsMethodResults() {
+        return manager().declaredTypes(cache.getName()).contains(METHOD_RESULTS);
+    }
+
+    /** Returns whether the application has asked for the failures of the class filter, as tests do. */
+    public boolean reportsRejectedClasses() {
+        return manager().settings().singleNodeFilter() == SingleNodeFilterMode.REJECT;
+    }
+
+    /** Returns whether the value can be serialized, and is not too large. Does not block. */
+    public boolean accepts(Object value) {
+        try {
+            return open.binding.value(value).length() <= manager().settings().maxValueBytes();
+        } catch (CacheRejectedException e) {
+            return false;
+        }
     }
 
     /** Returns the load timestamp of a source that is as old as the mark, or current if that is null, and at least as old as the age. */

@@ -1,5 +1,6 @@
 package io.concordcache.jcache;
 
+import io.concordcache.raft.marshal.LossDetector;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
 import java.lang.reflect.Type;
@@ -9,7 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The value marshaller of an open cache; rebuilds its delegate whenever another type is declared. Thread-safe. */
-final class DeclaredTypesMarshaller implements Marshaller, ValueTemplate.Factory {
+final class DeclaredTypesMarshaller implements Marshaller, LossDetector, ValueTemplate.Factory {
     private record Current(Set<Type> types, Marshaller marshaller) {}
 
     private final Supplier<Set<Type>> declared;
@@ -48,5 +49,10 @@ final class DeclaredTypesMarshaller implements Marshaller, ValueTemplate.Factory
     @Override
     public @Nullable ValueTemplate template(Object decoded) {
         return ValueTemplate.of(delegate(), decoded);
+    }
+
+    @Override
+    public @Nullable String findLoss(Object value) {
+        return LossDetector.findLoss(delegate(), value);
     }
 }

@@ -5,7 +5,9 @@ import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.ClassFilter;
+import io.concordcache.raft.marshal.GraphOptions;
 import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.ValueFormat;
@@ -45,12 +47,15 @@ final class MarshallerSelector {
             values = new DeclaredTypesMarshaller(
                     () -> manager.declaredTypes(cacheName),
                     declared -> new CompressingMarshaller(
-                            plain(cacheSettings.marshaller(), standard, types, declared),
+                            plain(cacheSettings.marshaller(), forValues(standard, declared, settings), types, declared),
                             cacheSettings.compression(),
                             Math.toIntExact(cacheSettings.compressionThreshold()),
                             settings.maxValueBytes()));
         } else if (cacheSettings.marshaller() != ValueFormat.JAVA) {
             LOG.warn("Cache '{}' has a valueMarshaller, so the setting marshaller does not apply to it", cacheName);
+        }
+        if (values instanceof StandardMarshaller own) {
+            values = forValues(own, Set.of(), settings);
         }
         return new EntryCodec<>(
                 cacheName,
@@ -58,6 +63,15 @@ final class MarshallerSelector {
                 configuration.getValueType(),
                 keys == null ? new KeyMarshaller(standard, configuration.getKeyType()) : keys,
                 values);
+    }
+
+    private static StandardMarshaller forValues(
+            StandardMarshaller standard, Set<Type> declared, ConcordSettings settings) {
+        return MarshalInternals.with(
+                standard,
+                declared.contains(AnnotationSupport.METHOD_RESULTS)
+                        ? GraphOptions.forMethodResults(settings.maxValueBytes())
+                        : GraphOptions.forValues(settings.maxValueBytes()));
     }
 
     private static Marshaller plain(

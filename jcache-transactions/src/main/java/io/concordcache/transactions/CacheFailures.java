@@ -32,4 +32,9 @@ public final class CacheFailures {
     static boolean isUncacheableEntry(Throwable failure) {
         return HAS_CONCORD && ConcordAccess.isUncacheableEntry(failure);
     }
+
+    /** Returns whether a value could not be serialized, or is too large. */
+    static boolean isUnstorableValue(Throwable failure) {
+        return HAS_CONCORD && ConcordAccessLimits.isUnstorableValue(failure);
+    }
 }

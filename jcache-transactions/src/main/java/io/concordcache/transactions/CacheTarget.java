@@ -16,9 +16,15 @@ import org.jspecify.annotations.Nullable;
 public abstract class CacheTarget {
     private static final System.Logger LOG = System.getLogger(CacheTarget.class.getName());
 
+    /** What an annotated method does with a value that the cache rejects. */
+    public enum OnUnstorable {
+        RUN_UNCACHED,
+        FAIL
+    }
+
     /** Returns the target for an open cache. */
     public static CacheTarget of(Cache<?, ?> cache) {
-        return of(cache.getName(), () -> cache, new AtomicBoolean());
+        return of(cache.getName(), () -> cache, new AtomicBoolean(), OnUnstorable.FAIL);
     }
 
     /**
@@ -26,8 +32,14 @@ public abstract class CacheTarget {
      *
      * @param resolver returns null if the store is too full to create the cache
      */
-    public static CacheTarget of(String name, Supplier<@Nullable Cache<?, ?>> resolver, AtomicBoolean hasWarned) {
+    public static CacheTarget of(
+            String name, Supplier<@Nullable Cache<?, ?>> resolver, AtomicBoolean hasWarned, OnUnstorable choice) {
         return new CacheTarget(name, hasWarned) {
+            @Override
+            protected OnUnstorable onUnstorable() {
+                return choice;
+            }
+
             @Override
             protected @Nullable Boolean open(Predicate<CacheAccess> operation) {
                 Cache<?, ?> cache = resolver.get();
@@ -67,6 +79,10 @@ public abstract class CacheTarget {
         return false;
     }
 
+    protected OnUnstorable onUnstorable() {
+        return OnUnstorable.FAIL;
+    }
+
     /** Returns the age of the calling thread's persistence context, which may outlive transactions; null if there is none. */
     protected @Nullable ReadMark persistenceContextMark() {
         return null;
@@ -91,17 +107,55 @@ public abstract class CacheTarget {
 
     /** Returns false if the store is full. */
     public final boolean put(Object key, Object value) {
-        return replace(key, access -> {
-            try {
-                access.cache().put(key, value);
-                return true;
-            } catch (CacheException e) {
-                if (CacheFailures.isStoreFull(e)) {
-                    return false;
-                }
-                throw e;
+        return replace(key, access -> put(access, key, value));
+    }
+
+    private static boolean put(CacheAccess access, Object key, Object value) {
+        try {
+            access.cache().put(key, value);
+            return true;
+        } catch (CacheException e) {
+            if (CacheFailures.isStoreFull(e)) {
+                return false;
             }
+            throw e;
+        }
+    }
+
+    /** The put of an annotation. */
+    public final boolean putResult(Object key, Object value) {
+        return putResult(key, value, access -> put(access, key, value));
+    }
+
+    /** Like {@link #replace}, but a value that is not {@linkplain #isCacheable cacheable} only goes to the writer. */
+    public final boolean putResult(Object key, Object value, Predicate<CacheAccess> put) {
+        return replace(key, access -> {
+            if (isCacheable(access, key, value)) {
+                return put.test(access);
+            }
+            if (access.writesThrough()) {
+                access.callWriter(key, value);
+            }
+            return false;
         });
+    }
+
+    /** Returns false, and warns once, if the cache of an annotated method would accept the entry, but a hit could differ from it. */
+    public final boolean isCacheable(CacheAccess access, Object key, Object value) {
+        String loss = CacheFailures.HAS_CONCORD ? ConcordAccessLimits.findLoss(access, key, value) : null;
+        if (loss != null) {
+            warnOfUncacheable(loss);
+        }
+        return loss == null;
+    }
+
+    /** Like {@link #isCacheable}, and removes the old value if the refreshed one cannot replace it. */
+    final boolean prepareRefresh(CacheAccess access, Object key, Object value) {
+        boolean isCacheable = isCacheable(access, key, value);
+        if (!isCacheable || (CacheFailures.HAS_CONCORD && ConcordAccessLimits.rejects(access, value))) {
+            invalidate(key);
+        }
+        return isCacheable;
     }
 
     /** Runs a put, and removes the key if that fails or returns false. */
@@ -170,20 +224,43 @@ public abstract class CacheTarget {
 
     /** Returns whether an annotated method runs uncached after this failure, because of its key or value. Warns once. */
     public final boolean isUncacheable(@Nullable Object key, Throwable failure) {
-        boolean isUncacheable = CacheFailures.isUncacheableEntry(failure) || isUnstorableKey(key, failure);
+        boolean isUncacheable =
+                CacheFailures.isUncacheableEntry(failure) || isUnstorableKey(key, failure) || toleratesValue(failure);
         if (isUncacheable) {
             warnOfUncacheable(failure);
         }
         return isUncacheable;
     }
 
+    private boolean toleratesValue(Throwable failure) {
+        return CacheFailures.isUnstorableValue(failure)
+                && onUnstorable() == OnUnstorable.RUN_UNCACHED
+                && !Objects.equals(open(access -> ConcordAccessLimits.isRequested(access, failure)), true);
+    }
+
+    /** Returns whether a change of the key may also concern the entry for another order of its parts. Warns once. */
+    private boolean isAmbiguous(CacheAccess access, Object key) {
+        String ambiguity = ConcordAccessLimits.findAmbiguity(access, key);
+        if (ambiguity == null
+                || access.writesThrough()
+                || (hasDirectPuts() && !ConcordAccessLimits.holdsMethodResults(access))) {
+            return false;
+        }
+        warnOfUncacheable(ambiguity);
+        return true;
+    }
+
     public final void warnOfUncacheable(Throwable cause) {
+        warnOfUncacheable(cause.getMessage());
+    }
+
+    private void warnOfUncacheable(@Nullable String cause) {
         if (hasWarned.compareAndSet(false, true)) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Calls are not cached in '" + name
                             + "' if their key or value cannot be stored safely, and a put or eviction with a key that"
-                            + " cannot be serialized clears that cache. The first cause: " + cause.getMessage());
+                            + " cannot be serialized clears that cache. The first cause: " + cause);
         }
     }
 
@@ -206,6 +283,10 @@ public abstract class CacheTarget {
             if (isUnstorableKey(key, e)) {
                 clear.run();
             }
+        }
+        boolean mayHaveParts = CacheFailures.HAS_CONCORD && !(key instanceof String || key instanceof Number);
+        if (key != null && mayHaveParts && Objects.equals(open(access -> isAmbiguous(access, key)), true)) {
+            clear.run();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.concordcache.annotations.cdi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.annotations.AnnotationSettings;
 import io.concordcache.annotations.ComputeOnce;
 import io.concordcache.annotations.MethodKey;
 import io.concordcache.jcache.ConcordCachingProvider;
@@ -13,6 +14,7 @@ import jakarta.enterprise.inject.se.SeContainer;
 import java.io.IOException;
 import java.io.Serializable;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -168,10 +170,27 @@ class ConcordTest {
     }
 
     @Test
-    void aResultThatIsNotSerializableIsNamed() {
-        assertThatThrownBy(() -> orders.unserializable("1"))
-                .isInstanceOf(CacheException.class)
-                .hasMessageContaining("Orders.unserializable(java.lang.String): its result, of class java.lang.Thread");
+    void aResultThatIsNotSerializableIsUncached() {
+        assertThat(orders.unserializable("1")).isSameAs(Thread.currentThread());
+    }
+
+    @ApplicationScoped
+    public static class Failures {
+        @Produces
+        AnnotationSettings settings() {
+            return new AnnotationSettings(
+                    AnnotationSettings.CreateCaches.ALL, false, Duration.ZERO, AnnotationSettings.OnUnavailable.FAIL);
+        }
+    }
+
+    @Test
+    void aResultThatIsNotSerializableIsNamedIfFailuresAreWanted() {
+        try (SeContainer other = Container.WELD.start(Orders.class, Managers.class, Failures.class)) {
+            assertThatThrownBy(() -> other.select(Orders.class).get().unserializable("1"))
+                    .isInstanceOf(CacheException.class)
+                    .hasMessageContaining(
+                            "Orders.unserializable(java.lang.String): its result, of class java.lang.Thread");
+        }
     }
 
     @Test

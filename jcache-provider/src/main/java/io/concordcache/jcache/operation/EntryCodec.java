@@ -5,7 +5,10 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.marshal.ImmutableTypes;
+import io.concordcache.raft.marshal.LossDetector;
 import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
@@ -58,9 +61,10 @@ public final class EntryCodec<K, V> {
         this.cacheName = cacheName;
         this.keyType = keyType;
         this.valueType = valueType;
-        this.keyMarshaller = keyMarshaller instanceof StandardMarshaller standard
+        Marshaller keys = keyMarshaller instanceof StandardMarshaller standard
                 ? KeyMarshaller.withLegacyEncoding(standard, keyType)
                 : keyMarshaller;
+        this.keyMarshaller = keys instanceof KeyMarshaller own ? own.forApplicationKeys() : keys;
         this.valueMarshaller = valueMarshaller;
         this.names = names;
     }
@@ -176,7 +180,34 @@ public final class EntryCodec<K, V> {
     /** Checks and marshals a value. */
     public Bytes value(Object value) {
         check(value, valueType, "value");
-        return marshal(valueMarshaller, value, "value");
+        try {
+            return Bytes.wrap(valueMarshaller.marshal(value));
+        } catch (MarshalException e) {
+            MarshalInternals.markAsValueWrite(e);
+            throw rejected("value", e);
+        }
+    }
+
+    /** Describes what a reader of the value would miss. Returns null if nothing, or if {@link #value} rejects it. */
+    public @Nullable String findLoss(Object value) {
+        try {
+            return ImmutableTypes.isLeaf(value) || value instanceof byte[]
+                    ? null
+                    : LossDetector.findLoss(valueMarshaller, value);
+        } catch (MarshalException e) {
+            return null;
+        }
+    }
+
+    /** See {@link KeyMarshaller#isOrdered}; false for a rejected key. Does not block. */
+    public boolean isOrdered(Object key) {
+        try {
+            return !keyMarshaller.isImmutable(key.getClass())
+                    && keyMarshaller instanceof KeyMarshaller
+                    && KeyMarshaller.isOrdered(keyMarshaller.marshal(key));
+        } catch (MarshalException e) {
+            return false;
+        }
     }
 
     /** Checks a value for null and for its type, without marshalling it. */

@@ -4,6 +4,7 @@ import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.log.Log;
+import io.concordcache.transactions.CacheTarget;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -47,6 +48,15 @@ final class ErrorPolicy {
         return new ErrorPolicy(runsMethod, ofInterceptor, warned);
     }
 
+    /** An application asks for failures with the property, or with an error handler of its own. */
+    CacheTarget.OnUnstorable onUnstorable() {
+        return fallsBack() ? CacheTarget.OnUnstorable.RUN_UNCACHED : CacheTarget.OnUnstorable.FAIL;
+    }
+
+    private boolean fallsBack() {
+        return runsMethod && handler().getClass() == SimpleCacheErrorHandler.class;
+    }
+
     CacheErrorHandler handler() {
         return handler.get();
     }
@@ -61,9 +71,7 @@ final class ErrorPolicy {
             cache.fallbacks().increment();
             return true;
         }
-        if (!runsMethod
-                || !DeferredInvalidations.isTransient(failure)
-                || handler().getClass() != SimpleCacheErrorHandler.class) {
+        if (!DeferredInvalidations.isTransient(failure) || !fallsBack()) {
             return false;
         }
         cache.fallbacks().increment();

@@ -1,0 +1,53 @@
+package io.concordcache.transactions;
+
+import io.concordcache.jcache.CacheRejectedException;
+import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.marshal.MarshalInternals;
+import io.concordcache.raft.store.RequestRejectedException;
+import org.jspecify.annotations.Nullable;
+
+/** Tells which keys and values Concord's caches cannot hold for annotated methods. Loaded only if the provider is on the class path. */
+final class ConcordAccessLimits {
+    private ConcordAccessLimits() {}
+
+    static boolean isUnstorableValue(Throwable failure) {
+        return failure instanceof CacheRejectedException
+                && ((failure.getCause() instanceof MarshalException marshal && MarshalInternals.isOfValueWrite(marshal))
+                        || (failure.getCause() instanceof RequestRejectedException rejected
+                                && rejected.reason() == RequestRejectedException.Reason.VALUE_TOO_LARGE));
+    }
+
+    /** Returns whether the cache's settings ask for this failure. */
+    static boolean isRequested(CacheAccess access, Throwable failure) {
+        return failure.getCause() instanceof MarshalException marshal
+                && marshal.isRefusal()
+                && access instanceof ConcordAccess concord
+                && concord.support().reportsRejectedClasses();
+    }
+
+    static boolean holdsMethodResults(CacheAccess access) {
+        return access instanceof ConcordAccess concord && concord.support().holdsMethodResults();
+    }
+
+    static boolean rejects(CacheAccess access, Object value) {
+        return access instanceof ConcordAccess concord && !concord.support().accepts(value);
+    }
+
+    /** Nothing tells whether a method's result depends on the order of such a key, and so whether the eviction of another order should remove it. */
+    static @Nullable String findAmbiguity(CacheAccess access, Object key) {
+        return access instanceof ConcordAccess concord
+                        && concord.support().codec().isOrdered(key)
+                ? "an ordered set or map in an object without equals cannot be part of a key (here of " + key.getClass()
+                        + "); use a record, with a List where the order matters"
+                : null;
+    }
+
+    /** Describes why a hit could differ from a call of the method, or returns null. */
+    static @Nullable String findLoss(CacheAccess access, Object key, Object value) {
+        if (!(access instanceof ConcordAccess concord) || !concord.support().holdsMethodResults()) {
+            return null;
+        }
+        String ambiguity = findAmbiguity(access, key);
+        return ambiguity != null ? ambiguity : concord.support().codec().findLoss(value);
+    }
+}
