@@ -208,7 +208,7 @@
         <configuration>
           <!-- the tests mostly wait for elections and lease expiry -->
           <forkCount>3</forkCount>
-          <!-- the longest tests, those of the package cluster, must not start last -->
+          <!-- the longest tests, LargeSnapshotIT and those of the package cluster, must not start last -->
           <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>

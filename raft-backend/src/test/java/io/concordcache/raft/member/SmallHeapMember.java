@@ -26,7 +26,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
-/** The child JVM of {@link SnapshotInstallIT}: member m3, which reads continuously and prints any errors. */
+/** The child JVM of {@link LargeSnapshotIT}: member m3, which reads continuously and prints any errors. */
 final class SmallHeapMember {
     static final int ENTRIES = 18_000;
 

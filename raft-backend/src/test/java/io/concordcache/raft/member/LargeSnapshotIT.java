@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(300)
 @DisabledOnOs(OS.WINDOWS)
-class SnapshotInstallIT {
+class LargeSnapshotIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int VALUE_BYTES = 4096;
     private static final int BATCH = 100;
