@@ -1,15 +1,18 @@
 package io.concordcache.hibernate.cost;
 
 import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.CacheStore;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
 @Tag("one-version")
+@Tag("sampled")
 class ClientWriteCostTest extends WriteCostContract {
     private LocalCluster cluster;
 
@@ -17,6 +20,11 @@ class ClientWriteCostTest extends WriteCostContract {
     CacheStore openStore() throws IOException {
         cluster = LocalCluster.start(1);
         return ClientStore.connect(ClientSettings.of("concord", cluster.members()));
+    }
+
+    @Override
+    List<Write> writes() {
+        return SampleSize.select(Write.values());
     }
 
     @Override

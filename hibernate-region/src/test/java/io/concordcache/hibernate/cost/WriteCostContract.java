@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Counts the selects that a write costs 200 warm owners. No cache can save the write's own statements, so this bounds the distance to any other. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -24,6 +24,10 @@ abstract class WriteCostContract {
     private Application app;
 
     abstract CacheStore openStore() throws IOException;
+
+    List<Write> writes() {
+        return List.of(Write.values());
+    }
 
     @BeforeAll
     void start() throws IOException {
@@ -38,7 +42,7 @@ abstract class WriteCostContract {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("writes")
     void aWriteCostsOnlyTheHitsThatItMust(Write write) {
         app.write(session -> write.preparation.accept(session, write.id()));
         app.show(write.page);

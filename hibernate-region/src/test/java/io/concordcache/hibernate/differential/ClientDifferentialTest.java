@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 /** Runs without the query cache, as Hibernate does by default. */
 @Tag("slow")
 @Tag("one-version")
+@Tag("sampled")
 class ClientDifferentialTest extends DifferentialContract {
     @Override
     List<? extends CacheStore> startStores() throws IOException {

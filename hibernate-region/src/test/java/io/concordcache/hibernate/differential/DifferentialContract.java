@@ -3,6 +3,7 @@ package io.concordcache.hibernate.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.QuietHibernate;
+import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.store.CacheStore;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -43,6 +44,11 @@ abstract class DifferentialContract {
         return Stream.of(Model.values()).filter(model -> !model.testsCacheability());
     }
 
+    /** Returns whether the gate may run a single round, which must have enough hits. */
+    boolean isSampled(Model model) {
+        return model != Model.UNCACHED_PARENT;
+    }
+
     /** Returns whether rounds of {@link Probes} follow the random transactions. */
     boolean probes(Model model) {
         return model == Model.BAGS;
@@ -69,7 +75,8 @@ abstract class DifferentialContract {
     @ParameterizedTest
     @MethodSource("models")
     void theCacheChangesNoAnswer(Model model) {
-        long rounds = Long.getLong("differential.rounds", 2);
+        long rounds =
+                isSampled(model) ? SampleSize.of("differential.rounds", 2) : Long.getLong("differential.rounds", 2);
         long firstSeed =
                 Long.getLong("differential.first", getClass().getSimpleName().hashCode() & 0xfffff);
         long transactions = rounds * Comparison.ROUND_TRANSACTIONS;

@@ -8,6 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
+@Tag("sampled")
 class MemberDifferentialTest extends DifferentialContract {
     @Override
     List<? extends CacheStore> startStores() throws IOException {

@@ -21,6 +21,11 @@ class SingleNodeDifferentialTest extends DifferentialContract {
     }
 
     @Override
+    boolean isSampled(Model model) {
+        return false;
+    }
+
+    @Override
     boolean probes(Model model) {
         return true;
     }

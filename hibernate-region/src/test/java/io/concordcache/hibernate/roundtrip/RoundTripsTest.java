@@ -11,6 +11,7 @@ import io.concordcache.hibernate.roundtrip.Library.Book;
 import io.concordcache.hibernate.roundtrip.Library.Card;
 import io.concordcache.hibernate.roundtrip.Library.Note;
 import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.StoreHolder;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts a client's requests, and compares the SQL statements of each role with those of the same application without a cache. */
@@ -175,9 +177,14 @@ class RoundTripsTest {
         checkOnTheClient(page, 100);
     }
 
+    List<Page> sampledPages() {
+        return SampleSize.select(Page.values());
+    }
+
     @Tag("one-version")
+    @Tag("sampled")
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("sampledPages")
     void aThousandEntitiesCostNoMore(Page page) {
         checkOnTheClient(page, 1_000);
     }
