@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs each workload briefly on real member processes. */
 @Tag("slow")
+@Tag("long")
 class BenchmarkDriverIT {
     private final List<String> said = new ArrayList<>();
 
@@ -53,7 +54,6 @@ class BenchmarkDriverIT {
     }
 
     @Test
-    @Tag("long")
     void findsTheLongestPutOfEachDurability() throws Exception {
         List<FigureTable.Figure> figures = new PutStallBenchmark(
                         new LaunchConfigFactory(Path.of("none"), CpuAffinity.SHARED), 0.1, said::add)
@@ -65,7 +65,6 @@ class BenchmarkDriverIT {
     }
 
     @Test
-    @Tag("long")
     void measuresNewlyStartedServers(@TempDir Path root) throws Exception {
         List<FigureTable.Figure> figures =
                 new ColdStartBenchmark(withServer(root), List.of(SystemUnderTest.CONCORD), 1.5, said::add).run(true);
@@ -76,7 +75,6 @@ class BenchmarkDriverIT {
     }
 
     @Test
-    @Tag("long")
     void measuresNearCacheReadsAndWrites(@TempDir Path root) throws Exception {
         List<FigureTable.Figure> figures =
                 new NearCacheBenchmark(withServer(root), List.of(SystemUnderTest.CONCORD), 0.1, said::add).run();
@@ -87,7 +85,6 @@ class BenchmarkDriverIT {
     }
 
     @Test
-    @Tag("long")
     void findsStaleReadsOnlyWhereLoadsAreNotGuarded() throws Exception {
         LaunchConfigFactory launcher = new LaunchConfigFactory(Path.of("none"), CpuAffinity.SHARED);
         List<FigureTable.Figure> figures =

@@ -219,6 +219,7 @@ class ExamplesTest {
 
     @Test
     @Tag("slow")
+    @Tag("long")
     void replayOnThreeMembersWithABound() throws IOException {
         assertThat(replay("--requests", "300", "--max-entries", "30", "--members", "3"))
                 .as(printed())
@@ -304,6 +305,7 @@ class ExamplesTest {
 
     @Test
     @Tag("slow")
+    @Tag("long")
     void limitsHoldWhenTheLeaderIsKilled() throws Exception {
         assertThat(Limits.show(new PrintStream(printed, true, StandardCharsets.UTF_8), 300))
                 .as(printed())
@@ -314,6 +316,7 @@ class ExamplesTest {
 
     @Test
     @Tag("slow")
+    @Tag("long")
     void flagsChangeEverywhereAtOnce() throws Exception {
         assertThat(Flags.show(new PrintStream(printed, true, StandardCharsets.UTF_8), 1, 20))
                 .as(printed())

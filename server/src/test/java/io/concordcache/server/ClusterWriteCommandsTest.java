@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Commands that write report what happened, against three servers. */
 @Tag("slow")
+@Tag("long")
 class ClusterWriteCommandsTest extends WriteCommandsTest {
     @Override
     SmallStores.Role role() {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.condition.OS;
 /** A few actions of {@code faults/run --operator}, which keep the harness in step with the server. */
 @Tag("slow")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "sends signals")
+@Tag("long")
 class OperatorRunIT {
     private static final long SEED = 0;
     private static final int ACTIONS = 2;

@@ -347,6 +347,7 @@ class FaultsIT extends FaultsFixture {
     }
 
     @Test
+    @Tag("long")
     void readsEachOthersWritesEverywhere() {
         TreeMap<String, String> said = new TreeMap<>();
         for (int i = 0; i < 30; i++) {

@@ -115,9 +115,18 @@ class MembershipIT extends ClusterFixture {
         cluster.assertOneCluster("k", "new");
     }
 
-    @ParameterizedTest(name = "recovery with {0} replicas")
-    @ValueSource(ints = {1, 2})
-    void recoverySentToAReplicaRestoresAllVoters(int replicas) throws IOException {
+    @Test
+    void recoverySentToAReplicaRestoresAllVoters() throws IOException {
+        assertRecoveryRestoresAllVoters(1);
+    }
+
+    @Test
+    @Tag("long")
+    void recoverySentToOneOfTwoReplicasRestoresAllVoters() throws IOException {
+        assertRecoveryRestoresAllVoters(2);
+    }
+
+    private void assertRecoveryRestoresAllVoters(int replicas) throws IOException {
         ServerCluster cluster = bootstrap("a b c", DISK, THREE_VOTERS);
         Stream.of("d", "e").limit(replicas).forEach(cluster::scaleUp);
         ServerProcess a = cluster.get("a");
