@@ -145,7 +145,7 @@ final class CacheChanges {
         }
         if (access.writesThrough()) {
             access.callWriter(key, value); // it takes part in the transaction, and may store something else
-        } else {
+        } else if (origin == PendingValue.Origin.DIRECT_PUT || target.isCacheable(access, key, value)) {
             values.put(id, new GuardedPut(new PendingValue(value, origin, access, contexts), stamp));
         }
     }

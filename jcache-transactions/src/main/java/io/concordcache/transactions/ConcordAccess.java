@@ -222,7 +222,9 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
 
     @Override
     public void declareValueType(Type type) {
-        cache.getCacheManager().unwrap(ConcordCacheManager.class).declareValueType(cache.getName(), type);
+        ConcordCacheManager manager = cache.getCacheManager().unwrap(ConcordCacheManager.class);
+        manager.declareValueType(cache.getName(), type);
+        manager.declareValueType(cache.getName(), AnnotationSupport.METHOD_RESULTS);
     }
 
     @Override

@@ -104,6 +104,7 @@ public final class GuardedLoad {
         }
     }
 
+    private final Request request;
     private final CacheAccess access;
     private final LongFunction<CacheAccess.Load> loadAt;
     private final long sourceStamp;
@@ -120,6 +121,7 @@ public final class GuardedLoad {
             @Nullable ReadMark since,
             @Nullable Consumer<@Nullable Throwable> endRefresh) {
         long beganNanos = since == null ? System.nanoTime() : since.nanos();
+        this.request = request;
         this.access = request.access;
         this.loadAt = loadAt;
         this.sourceStamp = request.sourceStamp(since);
@@ -145,6 +147,11 @@ public final class GuardedLoad {
 
     /** Stores the value unless it may be stale; if it {@link #isPrivate}, at the commit. Returns false if it was refused. Blocks. */
     public boolean store(Object value) {
+        if (endRefresh == null
+                ? !request.target.isCacheable(access, request.key, value)
+                : !request.target.prepareRefresh(access, request.key, value)) {
+            return false;
+        }
         long stamp = backdatedStamp();
         boolean isBackdated = stamp != sourceStamp;
         CacheAccess.Load guarded = isBackdated ? loadAt.apply(stamp) : load;

@@ -1,5 +1,6 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.jcache.AnnotationSupport;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
@@ -79,6 +80,7 @@ final class SpringCache extends JCacheCache {
     void declare(Method method, Class<?> targetClass, BiFunction<Method, Class<?>, Type> valueType) {
         if (declaredFor.get(method) != targetClass) {
             manager.declareValueType(getName(), valueType.apply(method, targetClass));
+            manager.declareValueType(getName(), AnnotationSupport.METHOD_RESULTS);
             declaredFor.put(method, targetClass);
         }
     }
@@ -256,7 +258,7 @@ final class SpringCache extends JCacheCache {
     void putGuarded(Object key, @Nullable Object value, @Nullable CacheTransaction transaction) {
         Object stored = beginPut(key, value, transaction);
         if (transaction == null) {
-            var unused = target.put(key, stored);
+            var unused = target.putResult(key, stored);
         } else {
             transaction.put(target, key, stored);
         }
@@ -347,6 +349,11 @@ final class SpringCache extends JCacheCache {
             } else {
                 deferred.invalidate(getName(), key);
             }
+        }
+
+        @Override
+        protected OnUnstorable onUnstorable() {
+            return transactions.errors().onUnstorable();
         }
 
         @Override

@@ -86,6 +86,9 @@ final class SynchronizedLoad {
             }
             return null;
         }
+        if (!request.target().isCacheable(request.access(), request.key(), value)) {
+            return null;
+        }
         // The cache guards the time since the loader began, but not an older snapshot, persistence context or replica.
         return !load.mayLagBehind() && (!request.mayReadOlderData() || load.isShareable()) ? value : null;
     }

@@ -25,7 +25,7 @@ final class TransactionTracker {
             Duration.ZERO, SpringCheck.HAS_JPA ? new BoundEntityManagers() : PersistenceContexts.UNKNOWN);
     private final @Nullable SpringTransactions spring;
     private final @Nullable ReplicaReads replicas;
-    private final Supplier<CacheErrorHandler> errorHandler;
+    private final ErrorPolicy errors;
     private final GuardReport guards;
     private final boolean guardsDirectPuts;
 
@@ -34,7 +34,7 @@ final class TransactionTracker {
      * @throws ConfigurationException if a property has an unknown value
      */
     TransactionTracker(Environment environment, Supplier<CacheErrorHandler> errorHandler, GuardReport guards) {
-        this.errorHandler = errorHandler;
+        this.errors = ErrorPolicy.of(environment).with(errorHandler);
         this.guards = guards;
         ReplicaSettings settings = ReplicaSettings.of(environment);
         spring = SpringCheck.HAS_TRANSACTIONS ? new SpringTransactions(coordinator, settings, guards) : null;
@@ -54,7 +54,11 @@ final class TransactionTracker {
     }
 
     CacheErrorHandler errorHandler() {
-        return errorHandler.get();
+        return errors.handler();
+    }
+
+    ErrorPolicy errors() {
+        return errors;
     }
 
     /** Null outside of a transaction, and after its commit or rollback. */
