@@ -8,6 +8,7 @@ import io.concordcache.hibernate.compat.ServiceDecorators;
 import io.concordcache.hibernate.compat.StatementListener;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.config.ReplacedCaches;
 import io.concordcache.hibernate.read.ShallowResultCheck;
 import io.concordcache.hibernate.region.QueryResultsRegionImpl;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
@@ -16,9 +17,11 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
 import java.lang.ref.WeakReference;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
@@ -105,9 +108,25 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
 
     void integrate(Metadata metadata, SessionFactoryImplementor factory) {
         SessionFactoryCache cache = cacheOf(factory);
+        List<Runnable> subscriptions = new CopyOnWriteArrayList<>();
         factory.addObserver(new SessionFactoryObserver() {
             @Override
+            public void sessionFactoryCreated(SessionFactory created) {
+                ReplacedCaches replaced = cache.settings().inherited();
+                if (replaced != null) {
+                    for (String region : factory.getCache().getCacheRegionNames()) {
+                        if (!(factory.getCache().getRegion(region) instanceof TimestampsRegion)) {
+                            subscriptions.add(replaced.onClear(
+                                    cache.qualify(region),
+                                    () -> factory.getCache().evictRegion(region)));
+                        }
+                    }
+                }
+            }
+
+            @Override
             public void sessionFactoryClosed(SessionFactory closed) {
+                subscriptions.forEach(Runnable::run);
                 release(factory.getSessionFactoryOptions(), cache);
             }
         });

@@ -147,6 +147,9 @@ public final class AnnotationSupport {
                 () -> open.events.awaitingListeners(
                         key, () -> update.remove(key == null ? null : open.binding.key(key))));
         open.statistics.removed(removed, started);
+        if (key == null) {
+            manager().unwrap(ClearListeners.class).cleared(cache.getName());
+        }
         return removed;
     }
 

@@ -341,12 +341,14 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
         checkOpen();
         writes.fenceLoads();
         writes.forChunksOfKeys(this::removeAll);
+        manager.unwrap(ClearListeners.class).cleared(getName());
     }
 
     @Override
     public void clear() {
         checkOpen();
         writes.clear();
+        manager.unwrap(ClearListeners.class).cleared(getName());
     }
 
     // Processing

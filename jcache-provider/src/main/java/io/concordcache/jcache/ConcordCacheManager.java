@@ -88,6 +88,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private final Map<String, Set<Type>> declaredTypes = new ConcurrentHashMap<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final DeferredInvalidations deferred = new DeferredInvalidations(this);
+    private final ClearListeners clearListeners = new ClearListeners();
     private final CacheInstanceFactory instances = new CacheInstanceFactory(this);
 
     ConcordCacheManager(
@@ -658,6 +659,9 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         }
         if (type.equals(DeferredInvalidations.class)) {
             return type.cast(deferred);
+        }
+        if (type.equals(ClearListeners.class)) {
+            return type.cast(clearListeners);
         }
         if (type.isInstance(this)) {
             return type.cast(this);

@@ -1,7 +1,7 @@
 package io.concordcache.spring;
 
 import io.concordcache.hibernate.ConcordRegionFactory;
-import io.concordcache.hibernate.config.InheritedLimits;
+import io.concordcache.hibernate.config.ReplacedCaches;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.log.Log;
@@ -58,8 +58,9 @@ final class JCacheSubstitution {
                     properties, ReplicaSettings.of(contexts.get(0).getEnvironment()));
         }
         properties.put(
-                InheritedLimits.PROPERTY,
-                new JCacheRegionLimits(
+                ReplacedCaches.PROPERTY,
+                new ReplacedJCaches(
+                        target.manager(),
                         present(target.manager(), application),
                         present(target.settings(), application == null ? null : application.settings())));
         LOG.warn(

@@ -1,6 +1,7 @@
 package io.concordcache.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.core.CacheDefinition;
@@ -45,6 +46,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
@@ -224,6 +226,25 @@ class JCacheSubstitutionTest {
     @Test
     void clientsSeeEachOthersCommits() {
         assertFresh(client().withPropertyValues(LEFTOVER), passingTheManager(client()));
+    }
+
+    @Test
+    void clearingAJCacheCacheClearsItsRegion() {
+        passingTheManager(client()).run(context -> {
+            CacheManager manager = context.getBean(CacheManager.class);
+            Customers customers = new Customers(factoryOf(context));
+            for (Consumer<javax.cache.Cache<?, ?>> clear : List.<Consumer<javax.cache.Cache<?, ?>>>of(
+                    javax.cache.Cache::clear, javax.cache.Cache::removeAll)) {
+                await().untilAsserted(() -> {
+                    customers.statistics().clear();
+                    assertCaches(customers.factory());
+                });
+                String imported = UUID.randomUUID().toString();
+                new JdbcTemplate(database).update("update Customer set name = ?", imported);
+                manager.getCacheNames().forEach(name -> clear.accept(manager.getCache(name)));
+                assertThat(customers.name()).isEqualTo(imported);
+            }
+        });
     }
 
     @Test

@@ -37,9 +37,9 @@ public record RegionConfiguration(DefinitionRequest request, long nearEntries, L
         CacheDefinition definition = CacheResolver.merge(
                 hibernate.definition(qualified, name, kind),
                 CacheResolver.specifiedBy(CacheResolver.Source.APPLICATION, store, cacheName, alias));
-        InheritedLimits inherited = hibernate.inherited();
+        ReplacedCaches inherited = hibernate.inherited();
         if (inherited != null && !isTimestamps) {
-            for (CacheDefinition limits : inherited.of(qualified)) {
+            for (CacheDefinition limits : inherited.limitsOf(qualified)) {
                 definition = CacheResolver.merge(definition, limits);
             }
         }

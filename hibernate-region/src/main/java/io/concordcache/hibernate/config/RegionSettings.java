@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * @param filter the deserialization filter mode; null to use that of the store's settings
  * @param allowedClasses patterns of classes allowed in values, in addition to the entities' attribute types
  * @param perRegion the unparsed per-region settings, without the prefix
- * @param inherited the bounds and TTLs of a replaced region factory; null if there is none
+ * @param inherited the caches of a replaced region factory; null if there is none
  */
 public record RegionSettings(
         URI uri,
@@ -76,7 +76,7 @@ public record RegionSettings(
         @Nullable FilterMode filter,
         List<String> allowedClasses,
         Map<String, String> perRegion,
-        @Nullable InheritedLimits inherited) {
+        @Nullable ReplacedCaches inherited) {
 
     /** The values of {@code missing-region}. */
     public enum MissingRegion {
@@ -222,7 +222,7 @@ public record RegionSettings(
                         RegionSettings::list,
                         "class names, com.acme.* or com.acme.**, separated by commas"),
                 ofRegions,
-                all.get(InheritedLimits.PROPERTY) instanceof InheritedLimits limits ? limits : null);
+                all.get(ReplacedCaches.PROPERTY) instanceof ReplacedCaches limits ? limits : null);
         ofRegions.keySet().forEach(key -> settings.check(key));
         return settings;
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ReflectiveMethodInvocation;
@@ -23,6 +24,7 @@ import org.springframework.cache.support.NoOpCacheManager;
 class InterceptorProbe extends CacheInterceptor {
     private final Thread caller = Thread.currentThread();
     private final List<String> steps = new ArrayList<>();
+    private @Nullable Method signature;
 
     /** A guarded call finds its scope by its thread when Spring resolves the caches, and expects the result in the same cache object. */
     final boolean resolvesCachesFirst() throws Throwable {
@@ -31,6 +33,12 @@ class InterceptorProbe extends CacheInterceptor {
 
     final boolean passesLoaderToDoGet() throws Throwable {
         return miss(true).equals(List.of("execute", "getCaches", "doGet", "method"));
+    }
+
+    /** The lookup of a suspending function leaves the event loop because its context names another method. */
+    final boolean choosesLookupByContext() throws Throwable {
+        signature = CompletableFuture.class.getMethod("copy");
+        return miss(false).contains("retrieve");
     }
 
     private List<String> miss(boolean isSynchronized) throws Throwable {
@@ -63,6 +71,12 @@ class InterceptorProbe extends CacheInterceptor {
         add("getCaches");
         return List.of(new NoOpCache("probe") {
             @Override
+            public @Nullable CompletableFuture<?> retrieve(Object key) {
+                add("retrieve");
+                return null;
+            }
+
+            @Override
             public void put(Object key, @Nullable Object value) {
                 add(AnnotationPuts.isCalledBySpring() ? "put" : "direct put");
             }
@@ -79,5 +93,16 @@ class InterceptorProbe extends CacheInterceptor {
     protected void doPut(Cache cache, Object key, @Nullable Object value) {
         add("doPut");
         super.doPut(cache, key, value);
+    }
+
+    @Override
+    protected CacheOperationContext getOperationContext(
+            CacheOperation operation, Method method, Object[] args, Object target, Class<?> targetClass) {
+        return new CacheOperationContext(getCacheOperationMetadata(operation, method, targetClass), args, target) {
+            @Override
+            public Method getMethod() {
+                return signature == null ? method : signature;
+            }
+        };
     }
 }

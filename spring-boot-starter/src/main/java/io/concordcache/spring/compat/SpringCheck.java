@@ -43,6 +43,9 @@ public final class SpringCheck {
                                 () -> new InterceptorProbe().passesLoaderToDoGet(),
                                 "CacheInterceptor does not call doGet for sync = true, so a method may run twice if its result cannot be stored"),
                         check(
+                                () -> new InterceptorProbe().choosesLookupByContext(),
+                                "CacheInterceptor chooses its lookup differently, so a suspending function may block an event loop"),
+                        check(
                                 () -> !HAS_TRANSACTIONS || TransactionProbe.namesTransactionsAfterMethods(),
                                 "transactions are not named after their methods, so a @CachePut may follow the wrong transaction"),
                         check(

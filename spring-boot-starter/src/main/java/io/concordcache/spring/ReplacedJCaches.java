@@ -1,6 +1,7 @@
 package io.concordcache.spring;
 
-import io.concordcache.hibernate.config.InheritedLimits;
+import io.concordcache.hibernate.config.ReplacedCaches;
+import io.concordcache.jcache.ClearListeners;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.config.CacheResolver.Source;
@@ -16,20 +17,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import javax.cache.CacheException;
+import javax.cache.configuration.MutableConfiguration;
+import org.jspecify.annotations.Nullable;
 
-/** Gives each region the bounds and TTL of the JCache cache that {@code hibernate-jcache} would have used for it. Thread-safe. */
-final class JCacheRegionLimits implements InheritedLimits {
+/** Gives each region the bounds, TTL and clears of the JCache cache that {@code hibernate-jcache} would have used for it. Thread-safe. */
+final class ReplacedJCaches implements ReplacedCaches {
+    private final @Nullable ConcordCacheManager passed;
     private final List<ConcordCacheManager> managers;
     private final List<ConcordSettings> settings;
 
-    /** @param managers those in which the application's code may have created the caches */
-    JCacheRegionLimits(List<ConcordCacheManager> managers, List<ConcordSettings> settings) {
+    /**
+     * @param passed the manager that the application has passed to Hibernate, if any
+     * @param managers those in which the application's code may have created the caches
+     */
+    ReplacedJCaches(
+            @Nullable ConcordCacheManager passed, List<ConcordCacheManager> managers, List<ConcordSettings> settings) {
+        this.passed = passed;
         this.managers = managers;
         this.settings = settings;
     }
 
     @Override
-    public List<CacheDefinition> of(String region) {
+    public List<CacheDefinition> limitsOf(String region) {
         List<CacheDefinition> limits = new ArrayList<>();
         for (ConcordCacheManager manager : managers) {
             CacheInfo cache = manager.isClosed() ? null : manager.store().cache(region);
@@ -39,6 +49,26 @@ final class JCacheRegionLimits implements InheritedLimits {
         }
         settings.forEach(each -> limits.add(setBy(each, region)));
         return limits;
+    }
+
+    @Override
+    public Runnable onClear(String region, Runnable action) {
+        if (passed == null) {
+            return () -> {};
+        }
+        try {
+            if (passed.getCache(region)
+                    == null) { // hibernate-jcache would create it, so the application may look it up
+                var unused = passed.createCache(region, new MutableConfiguration<>());
+            }
+        } catch (CacheException e) {
+            Log.of(ReplacedJCaches.class)
+                    .warn(
+                            "Region {} has no JCache cache; clear it through EntityManagerFactory.getCache(): {}",
+                            region,
+                            e.getMessage());
+        }
+        return passed.unwrap(ClearListeners.class).add(region, action);
     }
 
     /** Leaves out the partitioning, which regions do not support. */
@@ -60,7 +90,7 @@ final class JCacheRegionLimits implements InheritedLimits {
                 new CacheDefinition(cache.name(), rule, cache.maxEntries(), cache.maxBytes(), new TreeMap<>());
         for (CacheProperty property : CacheProperty.values()) {
             if (property == CacheProperty.TIME_TO_LIVE && !ExpiryAttribute.isByRule(cache)) {
-                Log.of(JCacheRegionLimits.class)
+                Log.of(ReplacedJCaches.class)
                         .warn(
                                 "Region {} cannot use the custom ExpiryPolicy of its JCache cache; set hibernate.cache.concord.{}.time-to-live instead",
                                 cache.name(),
