@@ -140,11 +140,13 @@ final class InvocationCacheView implements Cache {
     @Override
     public @Nullable ValueWrapper get(Object key) {
         if (invocation != null && invocation.isLookupDeferred()) { // on the pool, for an OffloadedLookup
-            cache.warnIfRefreshed();
-            return find(key, callerTransaction);
+            return findOrRefresh(key, callerTransaction);
         }
         endEvictions();
-        CacheTransaction transaction = cache.transaction();
+        return findOrRefresh(key, cache.transaction());
+    }
+
+    private @Nullable ValueWrapper findOrRefresh(Object key, @Nullable CacheTransaction transaction) {
         ValueWrapper hit = find(key, transaction);
         if (hit == null || scope == null || !scope.mayRefresh()) {
             return hit;
@@ -228,6 +230,9 @@ final class InvocationCacheView implements Cache {
     /** Blocks an ordinary thread, so that after a miss the method runs on it, with its transaction and security context. */
     @Override
     public @Nullable CompletableFuture<?> retrieve(Object key) {
+        if (invocation != null && invocation.isSuspending()) { // only on an event loop
+            return offload(() -> findOrRefresh(key, callerTransaction));
+        }
         cache.warnIfRefreshed();
         CacheTransaction transaction = cache.transaction();
         if (EventLoops.isCurrent()) {

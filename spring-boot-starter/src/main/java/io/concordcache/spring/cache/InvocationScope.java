@@ -52,6 +52,7 @@ final class InvocationScope implements AnnotatedCall.Description {
     private boolean hasChanges;
     private boolean hasEarlyChanges;
     private boolean hasFailedRefresh;
+    private boolean isRefreshing;
     private List<GuardedLoad> refreshes = List.of();
 
     /**
@@ -276,10 +277,15 @@ final class InvocationScope implements AnnotatedCall.Description {
 
     /** Returns whether the method is going to run for a refresh, so that no other cache may answer. */
     boolean isRefreshing() {
-        return !refreshes.isEmpty();
+        return isRefreshing;
     }
 
     void addRefresh(GuardedLoad refresh) {
-        refreshes = Stream.concat(refreshes.stream(), Stream.of(refresh)).toList();
+        isRefreshing = true;
+        if (isInCall()) {
+            refreshes = Stream.concat(refreshes.stream(), Stream.of(refresh)).toList();
+        } else {
+            refresh.endRefresh(null); // the caller's thread may have left already
+        }
     }
 }

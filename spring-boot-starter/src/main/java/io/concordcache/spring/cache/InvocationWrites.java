@@ -58,6 +58,10 @@ final class InvocationWrites implements AsyncType.PendingWrites {
         return type != null;
     }
 
+    boolean isSuspending() {
+        return type != null && type.isSuspending();
+    }
+
     void recordLookup(Lookup made) {
         lookup = made;
     }

@@ -42,6 +42,7 @@ final class Application implements AutoCloseable {
                 .properties(Stream.of("json", "json-optional", "json-flow", "json-suspending-flow")
                         .map(cache -> "concord.caches." + cache + ".marshaller=json")
                         .toArray(String[]::new))
+                .properties("concord.caches.refreshed.refresh-after=20ms")
                 .properties(properties)
                 .run();
     }

@@ -7,7 +7,9 @@ import static io.concordcache.kotlin.Operation.READ;
 import static io.concordcache.kotlin.Operation.SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -148,6 +150,17 @@ abstract class AsyncMethodsContract {
         assertThat(caller.await(coroutines.inTwoCaches(key, Mono::empty))).isEqualTo("first");
         assertThat(caller.await(coroutines.withTwoAnnotations(key, Mono::empty)))
                 .isEqualTo("first");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSuspendingFunctionIsRefreshed(Caller caller) {
+        Coroutines coroutines = application().bean(Coroutines.class);
+        String key = newKey();
+        caller.await(coroutines.refreshed(key, "old"));
+        await().pollInterval(Duration.ofMillis(10))
+                .until(() -> caller.await(coroutines.refreshed(key, "new")).equals("new"));
+        assertThat(application().cache("refreshed").get(key, String.class)).isEqualTo("new");
     }
 
     @ParameterizedTest

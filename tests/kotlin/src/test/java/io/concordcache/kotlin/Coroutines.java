@@ -14,6 +14,8 @@ public interface Coroutines {
 
     Mono<String> withTwoAnnotations(String key, Supplier<Mono<String>> body);
 
+    Mono<String> refreshed(String key, String value);
+
     /** Returns the coroutine names that a cached function and an uncached flow see when their caller has this one. */
     Mono<List<String>> names(String name);
 

@@ -45,6 +45,9 @@ open class Suspending {
     @Caching(cacheable = [Cacheable("a", key = "#key"), Cacheable("b", key = "#key")])
     open suspend fun withTwoAnnotations(key: String, body: Body) = read(key, body)
 
+    @Cacheable("refreshed", key = "#key")
+    open suspend fun refreshed(key: String, value: String) = value
+
     @Cacheable("a")
     open suspend fun name(key: String) = currentCoroutineContext()[CoroutineName]?.name
 
@@ -95,6 +98,8 @@ class KotlinCoroutines(private val values: Suspending, private val flows: Suspen
     override fun inTwoCaches(key: String, body: Body) = mono(Unconfined) { values.inTwoCaches(key, body) }
 
     override fun withTwoAnnotations(key: String, body: Body) = mono(Unconfined) { values.withTwoAnnotations(key, body) }
+
+    override fun refreshed(key: String, value: String) = mono(Unconfined) { values.refreshed(key, value) }
 
     override fun names(name: String) =
         mono(Unconfined + CoroutineName(name)) { listOf(values.name(name), values.uncachedName().single()) }
