@@ -32,7 +32,8 @@ final class CacheChanges {
     }
 
     /** An annotation's put, which is stored unless somebody else has changed the key after the timestamp. */
-    private record GuardedPut(@Override PendingValue value, long stamp) implements Value {}
+    private record GuardedPut(@Override PendingValue value, long stamp, Predicate<Object> isCacheable)
+            implements Value {}
 
     /** A direct put that is stored at the commit in any case, and as it is then, as by Spring's decorator. */
     private record DeferredPut(Object key, Object object, long sequence) implements Value {}
@@ -143,10 +144,12 @@ final class CacheChanges {
             removals.put(id, new Removal(key, Eviction.ANY_TIME, sequence));
             update.renew();
         }
+        Predicate<Object> isCacheable =
+                state -> origin == PendingValue.Origin.DIRECT_PUT || target.isCacheable(access, key, state);
         if (access.writesThrough()) {
             access.callWriter(key, value); // it takes part in the transaction, and may store something else
-        } else if (origin == PendingValue.Origin.DIRECT_PUT || target.isCacheable(access, key, value)) {
-            values.put(id, new GuardedPut(new PendingValue(value, origin, access, contexts), stamp));
+        } else if (isCacheable.test(value)) {
+            values.put(id, new GuardedPut(new PendingValue(value, origin, access, contexts), stamp, isCacheable));
         }
     }
 
@@ -253,7 +256,7 @@ final class CacheChanges {
     /** A load that follows the eviction of its key stays private: the flush may still have changed its row. */
     private void fill(Object id, Value own) {
         if (own instanceof GuardedPut put) {
-            fill(id, put.value.toStore(), put.stamp);
+            fill(id, put.value.toStore(put.isCacheable), put.stamp);
         } else if (own instanceof Loaded loaded
                 && removals.containsKey(ALL)
                 && !removals.containsKey(id)

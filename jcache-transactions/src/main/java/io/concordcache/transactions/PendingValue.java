@@ -3,6 +3,7 @@ package io.concordcache.transactions;
 import io.concordcache.transactions.EntityTracker.Change;
 import java.util.ConcurrentModificationException;
 import java.util.Set;
+import java.util.function.Predicate;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
@@ -56,8 +57,15 @@ final class PendingValue {
     /** Returns the object to store now; null if no state is known to be right. */
     @Nullable
     Object toStore() {
+        return toStore(changed -> true);
+    }
+
+    /** Like {@link #toStore()}, with a check of a state that the call has not seen. */
+    @Nullable
+    Object toStore(Predicate<Object> isCacheable) {
         return switch (state()) {
-            case UNCHANGED, CURRENT -> value;
+            case UNCHANGED -> value;
+            case CURRENT -> isCacheable.test(value) ? value : null;
             case AS_RETURNED -> returned.restore();
             case NONE -> null;
         };

@@ -13,6 +13,7 @@ import jakarta.persistence.FetchType;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
 import jakarta.persistence.ManyToOne;
+import jakarta.persistence.MappedSuperclass;
 import jakarta.persistence.PostUpdate;
 import jakarta.persistence.Transient;
 import jakarta.persistence.Version;
@@ -114,6 +115,24 @@ class ReturnedValuesTest {
         }
     }
 
+    @MappedSuperclass
+    static class Aggregate {
+        @Id
+        @GeneratedValue
+        Long id;
+
+        transient List<String> events = new ArrayList<>();
+    }
+
+    @Entity(name = "Account")
+    @SuppressWarnings("serial")
+    static class Account extends Aggregate implements Serializable {
+        @Override
+        public String toString() {
+            return id == null ? "without id" : "with id";
+        }
+    }
+
     record Page(List<?> content, Date printed) {}
 
     @Nested
@@ -147,6 +166,7 @@ class ReturnedValuesTest {
             SessionFactory factory = new org.hibernate.cfg.Configuration()
                     .addAnnotatedClass(Card.class)
                     .addAnnotatedClass(Holder.class)
+                    .addAnnotatedClass(Account.class)
                     .setProperty("hibernate.connection.url", "jdbc:h2:mem:" + UUID.randomUUID())
                     .setProperty("hibernate.cache.use_second_level_cache", "false")
                     .setProperty("hibernate.hbm2ddl.auto", "create")
@@ -261,6 +281,16 @@ class ReturnedValuesTest {
                         }))
                         .isEqualTo("miss");
             }
+        }
+
+        @Test
+        void theStateOfTheCommitLosesNoInheritedId() {
+            assertThat(cachedAfter((key, card) -> {
+                        Account account = new Account();
+                        methods.put(key, account, () -> entities.persist(account));
+                        account.events.add("opened");
+                    }))
+                    .isIn("with id", "miss");
         }
 
         @Test
