@@ -148,9 +148,14 @@ public final class AnnotationSupport {
                         key, () -> update.remove(key == null ? null : open.binding.key(key))));
         open.statistics.removed(removed, started);
         if (key == null) {
-            manager().unwrap(ClearListeners.class).cleared(cache.getName());
+            notifyOfClear();
         }
         return removed;
+    }
+
+    /** See {@link ClearListeners}. No soft lock covers what they clear, so a transaction repeats this at its end. */
+    public void notifyOfClear() {
+        manager().unwrap(ClearListeners.class).cleared(cache.getName());
     }
 
     /** See {@link CacheUpdate#end}. */

@@ -142,9 +142,11 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
         CacheUpdate update = support.beginUpdate(stamp);
         Map<Bytes, CacheUpdate.Fill> fills = new LinkedHashMap<>();
         return new Update() {
+            private boolean hasCleared;
 
             @Override
             public boolean remove(@Nullable Object key) {
+                hasCleared |= key == null;
                 return support.remove(update, key) > 0;
             }
 
@@ -177,6 +179,9 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
             @Override
             public void end(Consumer<RuntimeException> onRejectedValue) {
                 support.end(update, fills, onRejectedValue::accept);
+                if (hasCleared) {
+                    support.notifyOfClear();
+                }
             }
         };
     }

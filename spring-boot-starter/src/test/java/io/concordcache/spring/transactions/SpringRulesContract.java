@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.jcache.ClearListeners;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.spring.Boot;
 import io.concordcache.transactions.AnnotatedMethods;
 import io.concordcache.transactions.StoreRole;
 import io.concordcache.transactions.TransactionRulesContract;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -351,5 +353,14 @@ abstract class SpringRulesContract extends TransactionRulesContract {
         });
 
         assertThat(tokens.get("idle")).isNull();
+    }
+
+    @Test
+    public void aClearReachesItsListenersAgainAfterTheCommit() {
+        List<String> steps = new ArrayList<>();
+        Runnable unsubscribe = manager.unwrap(ClearListeners.class).add("prices", () -> steps.add("clear"));
+        methods.transactionalClear(() -> methods.atCommit(() -> steps.add("commit")));
+        unsubscribe.run();
+        assertThat(steps).containsExactly("clear", "commit", "clear");
     }
 }
