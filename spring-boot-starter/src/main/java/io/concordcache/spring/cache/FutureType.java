@@ -12,7 +12,7 @@ enum FutureType implements AsyncType {
     COMPLETION_STAGE;
 
     @Override
-    public Object flatten(CompletableFuture<?> result) {
+    public CompletableFuture<?> flatten(CompletableFuture<?> result) {
         return result.thenCompose(inner -> inner instanceof CompletionStage<?> stage
                 ? stage.<@Nullable Object>thenApply(value -> value)
                 : CompletableFuture.<@Nullable Object>completedFuture(null));
