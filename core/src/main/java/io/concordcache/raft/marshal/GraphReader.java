@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal;
 
+import io.concordcache.raft.marshal.inspect.KotlinObjects;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.ObjectInputFilter;
@@ -75,7 +76,7 @@ final class GraphReader extends ObjectInputStream {
             return null; // from readResolve
         }
         expansionLimit.afterReading(object);
-        return substitute.apply(object);
+        return KotlinObjects.resolve(substitute.apply(object));
     }
 
     private ObjectInputFilter.Status check(ObjectInputFilter.FilterInfo info) {

@@ -27,6 +27,10 @@ data class Label(val text: String) : Serializable {
 
 sealed interface State : Serializable
 
+object Open : State
+
+object Missing
+
 data object Closed : State
 
 object Resolved : State {
@@ -58,6 +62,8 @@ open class Results : Repository<Item>(Item("a")) {
 
     @Cacheable("json") open suspend fun jsonId(key: String) = counted(Id(1))
 
+    @Cacheable("json") open suspend fun missing(key: String) = counted(listOf(Missing))
+
     @Cacheable("json-optional") open suspend fun optional(key: String) = counted(Optional.of(Item("a")))
 
     @Cacheable("json") open suspend fun nested(key: String) = counted(mapOf("a" to listOf(Item("a") to 1L)))
@@ -77,6 +83,7 @@ class KotlinValues(private val results: Results) : Values {
             Values.Example.LAZY_PROPERTY -> results.any(key, Label("a"))
             Values.Example.COLLECTIONS ->
                 results.any(key, Triple(emptySet<Int>(), buildList { add(1 to "a") }, buildMap { put(1, emptyMap<Int, Int>()) }))
+            Values.Example.OBJECT -> results.any(key, mutableListOf(Ticket(Open)))
             Values.Example.DATA_OBJECT -> results.any(key, Ticket(Closed))
             Values.Example.RESOLVED_OBJECT -> results.any(key, Ticket(Resolved))
             Values.Example.UNIT -> results.unit(key)
@@ -85,6 +92,7 @@ class KotlinValues(private val results: Results) : Values {
             Values.Example.JSON_DATA_CLASS -> results.item(key)
             Values.Example.JSON_VALUE_CLASS -> results.jsonId(key)
             Values.Example.JSON_VALUE_CLASS_PROPERTIES -> results.stock(key)
+            Values.Example.JSON_OBJECT -> results.missing(key)
             Values.Example.JSON_OPTIONAL -> results.optional(key)
             Values.Example.JSON_GENERICS -> results.nested(key)
             Values.Example.JSON_TYPE_VARIABLE -> results.inherited(key)

@@ -2,18 +2,23 @@ package io.concordcache.raft.marshal.json;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.ValueInstantiators;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.concordcache.raft.marshal.copy.FieldCopier;
+import io.concordcache.raft.marshal.inspect.KotlinObjects;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Type;
@@ -54,6 +59,13 @@ final class Jackson2Codec implements JsonCodec {
         Defaults() {
             super("concord");
             addAbstractTypeMapping(Set.class, LinkedHashSet.class);
+            setDeserializerModifier(new BeanDeserializerModifier() {
+                @Override
+                public JsonDeserializer<?> modifyDeserializer(
+                        DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> found) {
+                    return KotlinObjects.isObject(bean.getBeanClass()) ? new KotlinObjectDeserializer(found) : found;
+                }
+            });
         }
 
         @Override
@@ -88,6 +100,24 @@ final class Jackson2Codec implements JsonCodec {
         @Override
         public Object createUsingDefault(DeserializationContext context) {
             return FieldCopier.newInstance(blank);
+        }
+    }
+
+    @SuppressWarnings("serial") // never serialized
+    private static final class KotlinObjectDeserializer extends DelegatingDeserializer {
+        KotlinObjectDeserializer(JsonDeserializer<?> delegate) {
+            super(delegate);
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> delegate) {
+            return new KotlinObjectDeserializer(delegate);
+        }
+
+        @Override
+        public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+            Object copy = super.deserialize(parser, context);
+            return copy == null ? null : KotlinObjects.resolve(copy);
         }
     }
 }

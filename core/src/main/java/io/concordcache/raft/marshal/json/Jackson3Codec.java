@@ -2,20 +2,25 @@ package io.concordcache.raft.marshal.json;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import io.concordcache.raft.marshal.copy.FieldCopier;
+import io.concordcache.raft.marshal.inspect.KotlinObjects;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Type;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.deser.ValueInstantiators;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
@@ -46,6 +51,13 @@ final class Jackson3Codec implements JsonCodec {
         Defaults() {
             super("concord");
             addAbstractTypeMapping(Set.class, LinkedHashSet.class);
+            setDeserializerModifier(new ValueDeserializerModifier() {
+                @Override
+                public ValueDeserializer<?> modifyDeserializer(
+                        DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> found) {
+                    return KotlinObjects.isObject(bean.getBeanClass()) ? new KotlinObjectDeserializer(found) : found;
+                }
+            });
         }
 
         @Override
@@ -80,6 +92,23 @@ final class Jackson3Codec implements JsonCodec {
         @Override
         public Object createUsingDefault(DeserializationContext context) {
             return FieldCopier.newInstance(blank);
+        }
+    }
+
+    private static final class KotlinObjectDeserializer extends DelegatingDeserializer {
+        KotlinObjectDeserializer(ValueDeserializer<?> delegate) {
+            super(delegate);
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
+            return new KotlinObjectDeserializer(delegate);
+        }
+
+        @Override
+        public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
+            Object copy = super.deserialize(parser, context);
+            return copy == null ? null : KotlinObjects.resolve(copy);
         }
     }
 }
