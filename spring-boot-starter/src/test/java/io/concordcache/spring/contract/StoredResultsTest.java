@@ -277,7 +277,8 @@ class StoredResultsTest {
         @Test
         void directCallsAcceptJsonWithRows() {
             Report report = new Report();
-            report.rows = new JdbcTemplate(application.bean(DataSource.class)).queryForList("select 'tea' as name");
+            report.rows = new JdbcTemplate(application.bean(DataSource.class))
+                    .queryForList("select 'tea' as name, cast(1 as bigint) as id, 2.50 as price");
             application.bean(ConcordCacheManager.class).declareValueType("reports", Report.class);
             application.cache("reports").put("key", report);
             assertThat(application

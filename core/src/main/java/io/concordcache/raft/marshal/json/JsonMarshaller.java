@@ -13,6 +13,7 @@ import io.concordcache.raft.marshal.StringCodec;
 import io.concordcache.raft.marshal.Tag;
 import io.concordcache.raft.marshal.copy.TemplateCompiler;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.io.IOException;
 import java.io.Serializable;
 import java.lang.reflect.GenericArrayType;
@@ -197,17 +198,21 @@ public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemp
         byte[] name = StringCodec.encode(type.getTypeName());
         byte[] json;
         Object copy;
+        boolean hasSameData;
         try {
             json = codec.write(value, type);
             copy = codec.read(json, 0, type);
-            if (!JsonComparison.hasSameData(value, copy)) {
-                return null;
-            }
+            hasSameData = JsonComparison.hasSameData(value, copy);
         } catch (IOException | RuntimeException | StackOverflowError e) {
             return null; // the refusal has the cause
         }
         try {
-            Object[] patch = JsonPatch.between(value, copy, part -> writeStandard(part, refusal) != null);
+            // Where the data differs, an annotation may have masked a secret.
+            Object[] patch = JsonPatch.between(
+                    value,
+                    copy,
+                    part -> (hasSameData || isRow(part)) && writeStandard(part, refusal) != null,
+                    bean -> hasSameData || !JsonField.hasJacksonAnnotations(bean.getClass()));
             byte[] bytes = new EncodingWriter(Tag.JSON, 2 * json.length)
                     .writeNested(StringCodec.encode(JsonPatch.NAME))
                     .writeNested(name)
@@ -220,8 +225,16 @@ public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemp
         } catch (RuntimeException | StackOverflowError e) {
             LOG.debug("The JSON of {} cannot be patched", type, e);
         }
+        if (!hasSameData) {
+            return null;
+        }
         onLoss.accept(String.valueOf(refusal.getMessage()));
         return encoding(type, json);
+    }
+
+    /** Returns whether the part is a library's map, such as a {@code JdbcTemplate} row, whose cells have no declared types. */
+    private static boolean isRow(Object part) {
+        return part instanceof Map && !JdkClassAllowList.isJdk(part.getClass());
     }
 
     private byte[] write(Object value, Type type) {

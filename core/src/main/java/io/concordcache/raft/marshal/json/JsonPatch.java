@@ -35,18 +35,24 @@ final class JsonPatch {
 
     private JsonPatch() {}
 
-    /** Returns the patch for those differences that can be repaired. */
-    static Object[] between(@Nullable Object original, @Nullable Object copy, Predicate<Object> isSerializable) {
+    /** Returns the patch for those differences that can be repaired, within the objects that it may enter. */
+    static Object[] between(
+            @Nullable Object original,
+            @Nullable Object copy,
+            Predicate<Object> isSerializable,
+            Predicate<Object> mayEnter) {
         if (original == null || copy == null || JsonComparison.firstDifference(original, copy) == null) {
             return new Object[0];
         } else if (isSerializable.test(original)) {
             return new Object[] {original};
         }
         List<Object> patch = new ArrayList<>();
-        if (isBean(copy) || copy instanceof Object[] || CONTAINERS.contains(copy.getClass())) {
+        if ((isBean(copy) && mayEnter.test(original))
+                || copy instanceof Object[]
+                || CONTAINERS.contains(copy.getClass())) {
             Map<Object, @Nullable Object> originals = partsOf(original);
             partsOf(copy).forEach((step, part) -> {
-                Object[] inner = between(originals.get(step), part, isSerializable);
+                Object[] inner = between(originals.get(step), part, isSerializable, mayEnter);
                 if (inner.length > 0) {
                     patch.add(step);
                     patch.add(inner);
