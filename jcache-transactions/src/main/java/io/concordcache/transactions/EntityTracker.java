@@ -24,7 +24,9 @@ final class EntityTracker {
         /** An entity has changed, but the database may not have. */
         UNCERTAIN,
         /** The caller has changed another object. */
-        OTHER
+OTHER,
+/** The caller has sorted or filtered a collection or map that no entity owns. */
+CONTAINER
     }
 
     /** An entity, or other state that a flush may change. */
@@ -40,8 +42,8 @@ final class EntityTracker {
         }
     }
 
-    /** As in {@link ObjectLayout}. */
-    private enum Kind {
+    /** The elements of a container without an owner, or the fields of an {@link ObjectLayout}. */
+private enum Kind { ELEMENTS,
         STATE,
         GENERATED,
         UNMAPPED
@@ -72,7 +74,7 @@ final class EntityTracker {
             return beforeFlush != null
                     && !areSame(beforeFlush, now)
                     && switch (kind) {
-                        case GENERATED -> true;
+                        case ELEMENTS -> false; case GENERATED -> true;
                         case STATE -> owner != null && owner.latest == Status.UNKNOWN;
                         case UNMAPPED -> areSame(recorded, beforeFlush); // by a lifecycle callback
                     };
@@ -90,8 +92,8 @@ final class EntityTracker {
     private final List<Owner> owners = new ArrayList<>();
 
     // An object that an entity shares with another part of the value is recorded for both.
-    private final Set<Object> owned = Collections.newSetFromMap(new IdentityHashMap<>());
-    private final Set<Object> others = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Object> owned = Collections.newSetFromMap(new IdentityHashMap<>(2));
+    private final Set<Object> others = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
     /** The owners in associations that were loaded after the call. Their original state is unknown, so they count as changed. */
     private final Set<Owner> loadedLater = new HashSet<>();
@@ -106,14 +108,14 @@ final class EntityTracker {
     }
 
     /**
-     * Returns null for a value without entities.
+     * Returns null for a string, a number or the like.
      *
      * @param maxNodes bounds the work for a value with references that are not stored, such as an ignored JSON property
      */
     static @Nullable EntityTracker of(Object value, PersistenceContexts contexts, long maxNodes) {
         EntityTracker tracker = new EntityTracker(contexts, maxNodes);
         tracker.attempt(() -> tracker.recordGraph(new Node(Kind.STATE, null, () -> List.of(value))));
-        return tracker.isComplete && tracker.owners.isEmpty() ? null : tracker;
+        return tracker.isComplete && tracker.nodes.isEmpty() ? null : tracker;
     }
 
     private void attempt(Runnable inspection) {
@@ -158,7 +160,8 @@ final class EntityTracker {
             }
             layout.unmapped().forEach(field -> recordUnmapped(() -> ObjectParts.read(object, List.of(field))));
         }
-        nodes.add(new Node(Kind.STATE, owner, () -> ObjectParts.of(object)));
+        Kind kind = owner == null && ObjectParts.isContainer(object) ? Kind.ELEMENTS : Kind.STATE;
+nodes.add(new Node(kind, owner, () -> ObjectParts.of(object)));
     }
 
     private void recordUnmapped(Supplier<List<@Nullable Object>> field) {
@@ -209,13 +212,16 @@ final class EntityTracker {
         }
     }
 
-    Set<Change> changes() {
+    /** Explains why the value is no longer serialized as it was. */
+Set<Change> changes() {
         Set<Change> changes = EnumSet.noneOf(Change.class);
         if (!isFlushing) {
             attempt(this::update);
         }
         attempt(() -> compare(changes));
-        return isComplete ? changes : EnumSet.of(Change.UNCERTAIN);
+        if (changes.isEmpty() && owners.isEmpty()) { changes.add(Change.OTHER); // in state that reflection cannot reach
+}
+return isComplete ? changes : EnumSet.of(Change.UNCERTAIN);
     }
 
     private void compare(Set<Change> changes) {
@@ -230,7 +236,7 @@ final class EntityTracker {
                 continue;
             }
             if (node.owner == null) {
-                changes.add(Change.OTHER);
+                changes.add(node.kind == Kind.ELEMENTS ? Change.CONTAINER : Change.OTHER);
             } else if (node.isFlushedTo(now)) {
                 flushed.add(node.owner);
                 changes.add(Change.MANAGED);

@@ -144,7 +144,7 @@ final class ObjectParts {
         return object instanceof Serializable ? ofSerialForm(object) : List.of();
     }
 
-    private static boolean isContainer(Object object) {
+    static boolean isContainer(Object object) {
         return object instanceof Collection || object instanceof Map;
     }
 

@@ -77,15 +77,16 @@ final class PendingValue {
         if (origin != Origin.LOAD) {
             return toStore();
         }
-        return entities != null && state() == State.NONE ? null : returned.restore();
+        // The transaction may have saved an object that it has edited, by any means.
+return isUnchanged() || Set.of(Change.CONTAINER).containsAll(changes()) ? returned.restore() : null;
     }
 
     private State state() {
         if (isUnchanged()) {
             return State.UNCHANGED;
         }
-        Set<Change> changes = entities == null ? Set.of(Change.OTHER) : entities.changes();
-        boolean hasOther = changes.contains(Change.OTHER);
+        Set<Change> changes = changes();
+        boolean hasOther = changes.contains(Change.OTHER) || changes.contains(Change.CONTAINER);
         boolean hasUncertain = changes.contains(Change.UNCERTAIN);
         boolean hasChangedEntity = hasUncertain || changes.contains(Change.MANAGED);
         return switch (origin) {
@@ -95,7 +96,9 @@ final class PendingValue {
         };
     }
 
-    private boolean isUnchanged() {
+    private Set<Change> changes() { return entities == null ? Set.of(Change.OTHER) : entities.changes(); }
+
+private boolean isUnchanged() {
         try {
             return returned.isUnchanged();
         } catch (CacheException | ConcurrentModificationException e) {
