@@ -24,9 +24,9 @@ final class EntityTracker {
         /** An entity has changed, but the database may not have. */
         UNCERTAIN,
         /** The caller has changed another object. */
-OTHER,
-/** The caller has sorted or filtered a collection or map that no entity owns. */
-CONTAINER
+        OTHER,
+        /** The caller has sorted or filtered a collection or map that no entity owns. */
+        CONTAINER
     }
 
     /** An entity, or other state that a flush may change. */
@@ -43,7 +43,8 @@ CONTAINER
     }
 
     /** The elements of a container without an owner, or the fields of an {@link ObjectLayout}. */
-private enum Kind { ELEMENTS,
+    private enum Kind {
+        ELEMENTS,
         STATE,
         GENERATED,
         UNMAPPED
@@ -74,7 +75,8 @@ private enum Kind { ELEMENTS,
             return beforeFlush != null
                     && !areSame(beforeFlush, now)
                     && switch (kind) {
-                        case ELEMENTS -> false; case GENERATED -> true;
+                        case ELEMENTS -> false;
+                        case GENERATED -> true;
                         case STATE -> owner != null && owner.latest == Status.UNKNOWN;
                         case UNMAPPED -> areSame(recorded, beforeFlush); // by a lifecycle callback
                     };
@@ -161,7 +163,7 @@ private enum Kind { ELEMENTS,
             layout.unmapped().forEach(field -> recordUnmapped(() -> ObjectParts.read(object, List.of(field))));
         }
         Kind kind = owner == null && ObjectParts.isContainer(object) ? Kind.ELEMENTS : Kind.STATE;
-nodes.add(new Node(kind, owner, () -> ObjectParts.of(object)));
+        nodes.add(new Node(kind, owner, () -> ObjectParts.of(object)));
     }
 
     private void recordUnmapped(Supplier<List<@Nullable Object>> field) {
@@ -213,15 +215,16 @@ nodes.add(new Node(kind, owner, () -> ObjectParts.of(object)));
     }
 
     /** Explains why the value is no longer serialized as it was. */
-Set<Change> changes() {
+    Set<Change> changes() {
         Set<Change> changes = EnumSet.noneOf(Change.class);
         if (!isFlushing) {
             attempt(this::update);
         }
         attempt(() -> compare(changes));
-        if (changes.isEmpty() && owners.isEmpty()) { changes.add(Change.OTHER); // in state that reflection cannot reach
-}
-return isComplete ? changes : EnumSet.of(Change.UNCERTAIN);
+        if (changes.isEmpty() && owners.isEmpty()) {
+            changes.add(Change.OTHER); // in state that reflection cannot reach
+        }
+        return isComplete ? changes : EnumSet.of(Change.UNCERTAIN);
     }
 
     private void compare(Set<Change> changes) {

@@ -78,7 +78,7 @@ final class PendingValue {
             return toStore();
         }
         // The transaction may have saved an object that it has edited, by any means.
-return isUnchanged() || Set.of(Change.CONTAINER).containsAll(changes()) ? returned.restore() : null;
+        return isUnchanged() || Set.of(Change.CONTAINER).containsAll(changes()) ? returned.restore() : null;
     }
 
     private State state() {
@@ -96,9 +96,11 @@ return isUnchanged() || Set.of(Change.CONTAINER).containsAll(changes()) ? return
         };
     }
 
-    private Set<Change> changes() { return entities == null ? Set.of(Change.OTHER) : entities.changes(); }
+    private Set<Change> changes() {
+        return entities == null ? Set.of(Change.OTHER) : entities.changes();
+    }
 
-private boolean isUnchanged() {
+    private boolean isUnchanged() {
         try {
             return returned.isUnchanged();
         } catch (CacheException | ConcurrentModificationException e) {

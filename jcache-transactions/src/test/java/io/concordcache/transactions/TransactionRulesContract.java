@@ -525,16 +525,18 @@ public abstract class TransactionRulesContract {
         }));
     }
 
-    @Test public void aTransactionReloadsAnObjectThatItHasEdited() {
- String key = newKey();
- methods.newTransaction(() -> {
-  ((String[]) methods.get(key, () -> new String[] {"old"}))[0] = "saved";
-  assertThat(methods.get(key, () -> "saved")).isEqualTo("saved");
- });
- assertThat(read(key)).isEqualTo("saved");
-}
+    @Test
+    public void aTransactionReloadsAnObjectThatItHasEdited() {
+        String key = newKey();
+        methods.newTransaction(() -> {
+            ((String[]) methods.get(key, () -> new String[] {"old"}))[0] = "saved";
+            assertThat(methods.get(key, () -> "saved")).isEqualTo("saved");
+        });
+        assertThat(read(key)).isEqualTo("saved");
+    }
 
-@Test public void aTransactionSeesItsChangeOfALoadedEntity() {
+    @Test
+    public void aTransactionSeesItsChangeOfALoadedEntity() {
         String key = newKey();
         Row managed = new Row();
         methods.newTransaction(() -> {

@@ -47,7 +47,8 @@ public final class ConsumedSettings {
         consumed.add(settings.filterMode(), settings.serializationAllow(), settings.maxDepth());
         consumed.addDefinition(CacheResolver.specifiedBy(CacheResolver.Source.APPLICATION, settings, CACHE));
         consumed.add(cache.statistics(), cache.management(), cache.near().entries(), cache.refreshAfter());
-        consumed.add(cache.marshaller(), cache.compression(), settings.isDeclared(CACHE), settings.isDiscoverable(CACHE));
+        consumed.add(
+                cache.marshaller(), cache.compression(), settings.isDeclared(CACHE), settings.isDiscoverable(CACHE));
         if (cache.compression() != Compression.OFF) {
             consumed.add(cache.compressionThreshold());
         }
