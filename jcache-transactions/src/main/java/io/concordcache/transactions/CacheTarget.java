@@ -259,8 +259,9 @@ public abstract class CacheTarget {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Calls are not cached in '" + name
-                            + "' if their key or value cannot be stored safely, and a put or eviction with a key that"
-                            + " cannot be serialized clears that cache. The first cause: " + cause);
+                            + "' if their key or value cannot be stored safely. The first cause: " + cause
+                            + ". Records are the safest keys and results. If a key is the cause, its puts and"
+                            + " evictions may clear the cache.");
         }
     }
 

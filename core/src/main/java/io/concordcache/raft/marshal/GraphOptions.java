@@ -22,6 +22,10 @@ public record GraphOptions(UnaryOperator<Object> onWrite, UnaryOperator<Object> 
         return new GraphOptions(UnaryOperator.identity(), GraphOptions::requireComplete, maxBytes);
     }
 
+    boolean isForKeys() {
+        return inheritedLimit == 0 && !equals(NONE);
+    }
+
     private static Object requireComplete(Object part) {
         InheritedFields fields = InheritedFields.of(part);
         if (fields != null && fields.mayHaveLostData(part)) {

@@ -109,7 +109,7 @@ public final class StandardMarshaller implements Marshaller {
             parts.accept(part);
             if (keepsInheritedFields() && InheritedFields.of(part) != null) {
                 owners.add(part);
-            } else {
+            } else if (!options.isForKeys()) { // keys have their own checks
                 LostFieldWarner.warnOnce(part.getClass());
             }
         });

@@ -44,6 +44,7 @@ public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemp
     private static final Logger LOG = Log.of(JsonMarshaller.class);
     private static final Set<Class<?>> UNSPECIFIC = Set.of(Object.class, Serializable.class, Comparable.class);
     private static final String SPRING_NULL = "org.springframework.cache.support.NullValue";
+    private static final int MAX_CAUSE_LENGTH = 600;
 
     private final JsonCodec codec;
     private final StandardMarshaller standard;
@@ -266,6 +267,7 @@ public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemp
 
     private static String firstLine(Throwable e) {
         String line = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+        line = line.length() > MAX_CAUSE_LENGTH ? line.substring(0, MAX_CAUSE_LENGTH) + "..." : line;
         return e.getClass().getSimpleName() + ": " + line.replaceAll("\\p{Cntrl}", "?");
     }
 
