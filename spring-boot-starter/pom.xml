@@ -18,7 +18,6 @@
     <module.name>io.concordcache.spring</module.name>
     <!-- the versions that the newest Spring Boot manages -->
     <spring-boot.spring.version>7.1.0</spring-boot.spring.version>
-    <spring-boot.reactor.version>3.9.0</spring-boot.reactor.version>
     <blockhound.version>1.0.17.RELEASE</blockhound.version>
   </properties>
 

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -166,10 +167,12 @@ final class EntityTracker {
         nodes.add(new Node(kind, owner, () -> ObjectParts.of(object)));
     }
 
-    private void recordUnmapped(Supplier<List<@Nullable Object>> field) {
+    private void recordUnmapped(Supplier<@Nullable List<@Nullable Object>> field) {
         Owner owner = newOwner(null, Status.UNMANAGED);
-        nodes.add(new Node(Kind.UNMAPPED, owner, field::get));
-        if (hasLoaded && field.get().stream().allMatch(value -> value == null || DEFAULTS.contains(value))) {
+        nodes.add(new Node(Kind.UNMAPPED, owner, field));
+        if (hasLoaded
+                && Objects.requireNonNull(field.get()).stream()
+                        .allMatch(value -> value == null || DEFAULTS.contains(value))) {
             loadedLater.remove(owner);
         }
     }

@@ -128,6 +128,7 @@ final class ObjectParts {
         }
     }
 
+    @SuppressWarnings("JavaUtilDate") // applications use Date
     private static List<@Nullable Object> ofJdk(Object object) {
         if (object instanceof Optional<?> optional) {
             return Collections.singletonList(optional.orElse(null));
