@@ -120,7 +120,8 @@ class CachedTypesTest {
     @ParameterizedTest
     @EnumSource
     void inACluster(Role role) throws IOException {
-        role.run(runner, CachedTypesTest::theFilterAdmitsIt);
+        ApplicationContextRunner failing = runner.withPropertyValues("concord.annotations.on-unavailable=fail");
+        role.run(failing, CachedTypesTest::theFilterAdmitsIt);
         role.run(runner, CachedTypesTest::itIsStoredAsJson);
     }
 

@@ -328,7 +328,7 @@ class StaleResultsTest {
     }
 
     @Test
-    void aPutInATransactionCachesTheValueAsItIsAtTheCommit() throws Exception {
+    void aValueThatChangesBetweenItsPutAndTheCommitIsNotCached() throws Exception {
         Cache<GeneratedCacheKey, int[]> lists = manager.createCache(
                 "lists",
                 new MutableConfiguration<GeneratedCacheKey, int[]>().setTypes(GeneratedCacheKey.class, int[].class));
@@ -338,7 +338,7 @@ class StaleResultsTest {
         list[0] = 2;
         transactions.commit();
 
-        assertThat(lists.get(MethodKey.of("tea"))).containsExactly(2);
+        assertThat(lists.get(MethodKey.of("tea"))).isNull();
     }
 
     @Test

@@ -124,9 +124,9 @@ class ReturnedValuesTest {
         transient List<String> events = new ArrayList<>();
     }
 
-    @Entity(name = "Account")
+    @Entity(name = "Wallet")
     @SuppressWarnings("serial")
-    static class Account extends Aggregate implements Serializable {
+    static class Wallet extends Aggregate implements Serializable {
         @Override
         public String toString() {
             return id == null ? "without id" : "with id";
@@ -166,7 +166,7 @@ class ReturnedValuesTest {
             SessionFactory factory = new org.hibernate.cfg.Configuration()
                     .addAnnotatedClass(Card.class)
                     .addAnnotatedClass(Holder.class)
-                    .addAnnotatedClass(Account.class)
+                    .addAnnotatedClass(Wallet.class)
                     .setProperty("hibernate.connection.url", "jdbc:h2:mem:" + UUID.randomUUID())
                     .setProperty("hibernate.cache.use_second_level_cache", "false")
                     .setProperty("hibernate.hbm2ddl.auto", "create")
@@ -286,9 +286,9 @@ class ReturnedValuesTest {
         @Test
         void theStateOfTheCommitLosesNoInheritedId() {
             assertThat(cachedAfter((key, card) -> {
-                        Account account = new Account();
-                        methods.put(key, account, () -> entities.persist(account));
-                        account.events.add("opened");
+                        Wallet wallet = new Wallet();
+                        methods.put(key, wallet, () -> entities.persist(wallet));
+                        wallet.events.add("opened");
                     }))
                     .isIn("with id", "miss");
         }
