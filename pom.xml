@@ -116,6 +116,7 @@
       io.concordcache.hibernate.OutboxMapping
       io.concordcache.hibernate.RegionFactorySelector
       io.concordcache.hibernate.SqlChanges
+      io.concordcache.jcache.CacheEventGapListener
       io.concordcache.jcache.CacheHandle
       io.concordcache.jcache.CacheOutcomeUnknownException
       io.concordcache.jcache.CacheRejectedException
@@ -222,6 +223,7 @@
       io.concordcache.spring.session.ConcordSession
       io.concordcache.spring.session.ConcordSessionAutoConfiguration
       io.concordcache.spring.session.ConcordSessionRepository
+      io.concordcache.spring.session.SessionEventGapEvent
       io.concordcache.tracing.ConcordTracing
       io.concordcache.tracing.GlobalTracing
     </api>

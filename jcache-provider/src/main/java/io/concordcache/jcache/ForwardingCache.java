@@ -209,7 +209,9 @@ public abstract non-sealed class ForwardingCache<K, V> extends ConcordCache<K, V
     }
 
     @Override
-    public LoadStatistics loadStatistics() {
+    public long eventGaps() { return call(cache -> cache.eventGaps()); }
+
+@Override public LoadStatistics loadStatistics() {
         return call(cache -> cache.loadStatistics());
     }
 

@@ -17,12 +17,12 @@ class ArchitectureTest {
             slices().matching("io.concordcache.jcache.(*)..").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule INTERNAL_PACKAGES_USE_ONLY_EXCEPTIONS_AND_ENTRIES_OF_THE_ROOT = noClasses()
+    static final ArchRule INTERNAL_PACKAGES_USE_ONLY_EXCEPTIONS_AND_INTERFACES_OF_THE_ROOT = noClasses()
             .that()
             .resideOutsideOfPackage("io.concordcache.jcache")
             .should()
             .dependOnClassesThat()
-            .haveNameMatching("io\\.concordcache\\.jcache\\.(?!Cache\\w+Exception$|ConcordEntry$)[A-Z].*");
+            .haveNameMatching("io\\.concordcache\\.jcache\\.(?!Cache\\w+Exception$|ConcordEntry$|CacheEventGapListener$)[A-Z].*");
 
     @ArchTest
     static final ArchRule NO_DEPENDENCY_ON_RATIS =

@@ -3,6 +3,7 @@ package io.concordcache.metrics;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.EngineMetric;
+import io.concordcache.raft.store.EventGaps;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.RoleClears;
 import io.concordcache.raft.store.ShardMetrics;
@@ -186,7 +187,8 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                 bindClientReads("concord.near", "this client");
             }
             own.addAll(MemoryMeters.register(store.memory(), member != null, tags, registry));
-            roleClears = new RoleClearMeters(RoleClears.of(store), tags, registry);
+            own.add(counter("concord.listener.gaps", "Times that listeners in this process may have missed events", tags, EventGaps.of(store)::sum));
+roleClears = new RoleClearMeters(RoleClears.of(store), tags, registry);
             observing = store.observe(new LatencyRecorder(
                     timers("concord.write", "Latency of writes requested by this process"),
                     timers("concord.append", "Latency of log entries appended by this member as the leader"),

@@ -1,10 +1,12 @@
 package io.concordcache.openfeature;
 
+import io.concordcache.jcache.CacheEventGapListener;
 import io.concordcache.jcache.event.ConcordEvent;
 import java.io.Closeable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import javax.cache.Cache;
 import javax.cache.event.CacheEntryCreatedListener;
 import javax.cache.event.CacheEntryEvent;
 import javax.cache.event.CacheEntryExpiredListener;
@@ -13,12 +15,12 @@ import javax.cache.event.CacheEntryUpdatedListener;
 import javax.cache.event.EventType;
 
 /** Records and reports flag changes. Also reports when the cache closes, which closes its listeners. */
-record FlagListener(KnownFlags known, Consumer<List<String>> onChange, Runnable onClose)
+record FlagListener(KnownFlags known, Consumer<List<String>> onChange, Runnable onGap, Runnable onClose)
         implements CacheEntryCreatedListener<String, Object>,
                 CacheEntryUpdatedListener<String, Object>,
                 CacheEntryRemovedListener<String, Object>,
                 CacheEntryExpiredListener<String, Object>,
-                Closeable {
+                CacheEventGapListener, Closeable {
     private void report(Iterable<CacheEntryEvent<? extends String, ?>> events) {
         List<String> flags = new ArrayList<>();
         for (CacheEntryEvent<? extends String, ?> event : events) {
@@ -51,7 +53,9 @@ record FlagListener(KnownFlags known, Consumer<List<String>> onChange, Runnable 
     }
 
     @Override
-    public void close() {
+    public void onGap(Cache<?, ?> cache) { onGap.run(); }
+
+@Override public void close() {
         onClose.run();
     }
 }

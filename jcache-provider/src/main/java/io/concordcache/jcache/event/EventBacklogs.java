@@ -1,7 +1,9 @@
 package io.concordcache.jcache.event;
 
 import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.store.MemoryBudget;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the undelivered events of all caches of a store. They count as buffers, and may use the part of the memory
@@ -9,19 +11,27 @@ import io.concordcache.raft.store.MemoryBudget;
  * drop new events. Thread-safe.
  */
 public final class EventBacklogs {
-    private final MemoryBudget memory;
+    /** The heap overhead in bytes of a queued change or event, excluding its key and values. */
+static final int EVENT_OVERHEAD = 160;
+
+private final MemoryBudget memory;
 
     /** Guarded by this, like all backlog state. */
     private long total;
 
     private int nonEmpty;
 
-    /** Creates the one instance for a store. */
+    /** Creates the instance for a store's caches, or for its sessions. */
     public EventBacklogs(MemoryBudget memory) {
         this.memory = memory;
     }
 
-    /** The undelivered events of one cache. */
+    /** Estimates the heap that a queued change uses. */
+static long bytesOf(Change change) { return EVENT_OVERHEAD + change.key().length() + length(change.before()) + length(change.after()); }
+
+static long length(@Nullable Entry entry) { return entry == null ? 0 : entry.value().length(); }
+
+/** The undelivered events of one cache. */
     final class Backlog {
         private long bytes;
         private long lastStamp;

@@ -17,10 +17,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -48,7 +48,7 @@ import org.slf4j.Logger;
  */
 public final class EventDispatcher<K, V> {
     private static final Logger LOG = Log.of(EventDispatcher.class);
-    /** Rate limit for log messages about dropped and unreadable changes. */
+    /** Rate limit for log messages about unreadable changes. */
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Cache<K, V> source;
@@ -61,7 +61,7 @@ public final class EventDispatcher<K, V> {
     private final EventBacklogs.Backlog backlog;
 
     private final List<ListenerRegistration<K, V>> registrations = new CopyOnWriteArrayList<>();
-    private final Queue<Change> queue = new ConcurrentLinkedQueue<>();
+    private final EventQueue queue;
     /** The number of changes received; written only by the apply thread. */
     private final AtomicLong received = new AtomicLong();
 
@@ -86,13 +86,8 @@ public final class EventDispatcher<K, V> {
 
     private static final int KEPT_FAILURES = 256;
 
-    /** The heap overhead in bytes of a queued change or event, excluding its key and values. */
-    private static final int EVENT_OVERHEAD = 160;
-
-    /** The number of dropped changes not logged yet. This and the next field are confined to the apply thread. */
-    private long dropped;
-
-    private long logDropsNanos = System.nanoTime();
+    /** The asynchronous listeners for which a gap is queued, with no event behind it. */
+private final Map<ListenerRegistration<K, V>, Object> queuedGaps = new ConcurrentHashMap<>();
 
     public EventDispatcher(
             Cache<K, V> source,
@@ -101,7 +96,7 @@ public final class EventDispatcher<K, V> {
             EntryCodec<K, V> binding,
             Executor executor,
             EventBacklogs backlogs) {
-        this.backlog = backlogs.open();
+        this.queue = new EventQueue(source.getName(), store, backlogs); this.backlog = queue.backlog();
         this.source = source;
         this.store = store;
         this.cacheId = cacheId;
@@ -158,11 +153,7 @@ public final class EventDispatcher<K, V> {
                 }
 
                 @Override
-                public void missed() {
-                    LOG.warn(
-                            "the listeners of cache '{}' may have missed changes: this node reconnected or installed a snapshot,"
-                                    + " the cache was recreated, or the events exceeded a server's buffers (see memory.max)",
-                            source.getName());
+                public void missed() { queue.addGap(); deliverSoon();
                 }
             });
         } catch (StoreException e) {
@@ -202,41 +193,22 @@ public final class EventDispatcher<K, V> {
         return registrations.stream().map(ListenerRegistration::configuration).toList();
     }
 
-    /** Runs on the apply thread. */
-    private void enqueue(Change change) {
-        if (type(change.kind()) == null) {
-            return;
-        }
-        if (!backlog.admit(change, bytes(change))) {
-            logDropped();
-            return;
-        }
-        queue.add(change);
-        received.incrementAndGet();
-        deliverSoon();
-    }
+/** Runs on the apply thread. */
+private void enqueue(Change change) {
+ EventType type = type(change.kind());
+ if (type == null || registrations.stream().noneMatch(each -> each.listensTo(type))) { return; }
+ if (queue.add(change)) { received.incrementAndGet(); }
+ deliverSoon();
+}
 
-    private static long bytes(Change change) {
-        return EVENT_OVERHEAD + change.key().length() + length(change.before()) + length(change.after());
-    }
+/** Returns how often the listeners may have missed changes. */
+public long gaps() { return queue.gaps(); }
 
-    private static long length(@Nullable Entry entry) {
-        return entry == null ? 0 : entry.value().length();
-    }
 
-    private void logDropped() {
-        dropped++;
-        long now = System.nanoTime();
-        if (now - logDropsNanos >= 0) {
-            LOG.warn(
-                    "the listeners of cache '{}' missed {} change(s): their backlog exceeds the memory budget; make them"
-                            + " faster, or raise memory.max",
-                    source.getName(),
-                    dropped);
-            dropped = 0;
-            logDropsNanos = now + LOG_INTERVAL_NANOS;
-        }
-    }
+
+
+
+
 
     private void deliverSoon() {
         try {
@@ -374,8 +346,10 @@ public final class EventDispatcher<K, V> {
     /** Delivers the queued changes, and returns the error to throw after unlocking, if any. Guarded by the lock. */
     private @Nullable VirtualMachineError deliver() {
         fatal = null;
-        for (Change change = queue.poll(); change != null; change = queue.poll()) {
-            delivered++;
+        for (EventQueue.Item item = queue.poll(); item != null; item = queue.poll()) {
+Change change = item.change();
+if (change == null) { registrations.forEach(this::deliverGap); continue; }
+delivered++;
             List<ListenerRegistration<K, V>> interested = new ArrayList<>();
             EventType type = Objects.requireNonNull(type(change.kind()));
             for (ListenerRegistration<K, V> each : registrations) {
@@ -386,7 +360,7 @@ public final class EventDispatcher<K, V> {
             if (!interested.isEmpty()) {
                 deliver(change, type, interested);
             }
-            backlog.add(-bytes(change));
+            queue.release(change);
         }
         return fatal;
     }
@@ -408,7 +382,7 @@ public final class EventDispatcher<K, V> {
                     : withOld;
         } catch (RuntimeException | LinkageError | AssertionError e) {
             logUnreadable(e); // missing classes, or a failing custom marshaller
-            return;
+queue.countGap(); interested.forEach(this::deliverGap); return;
         }
         Runnable release = null;
         for (ListenerRegistration<K, V> each : interested) {
@@ -417,7 +391,7 @@ public final class EventDispatcher<K, V> {
                 deliverNow(each, event, change.key());
             } else {
                 release = release == null ? countDecoded(withOld, change) : release;
-                asynchronous.execute(() -> deliverLogged(each, event));
+                queuedGaps.remove(each); asynchronous.execute(() -> deliverLogged(each, event));
             }
         }
         if (release != null) {
@@ -425,14 +399,23 @@ public final class EventDispatcher<K, V> {
         }
     }
 
-    /** Counts an event that waits for asynchronous listeners, and returns the task that releases it. */
+    private void deliverGap(ListenerRegistration<K, V> to) {
+ Object gap = new Object();
+ if (to.isSynchronous()) {
+  try { to.deliverGap(source); } catch (VirtualMachineError e) { fatal = e; }
+ } else if (queuedGaps.putIfAbsent(to, gap) == null) {
+  asynchronous.execute(() -> { queuedGaps.remove(to, gap); if (registrations.contains(to)) { to.deliverGap(source); } });
+ }
+}
+
+/** Counts an event that waits for asynchronous listeners, and returns the task that releases it. */
     private Runnable countDecoded(ConcordEvent<K, V> event, Change change) {
         V old = change.after() == null ? null : event.getOldValue();
-        long bytes = EVENT_OVERHEAD
+        long bytes = EventBacklogs.EVENT_OVERHEAD
                 + HeapEstimator.of(event.getKey(), change.key().length())
                 + HeapEstimator.of(
-                        event.getValue(), (int) length(change.after() == null ? change.before() : change.after()))
-                + (old == null ? 0 : HeapEstimator.of(old, (int) length(change.before())));
+                        event.getValue(), (int) EventBacklogs.length(change.after() == null ? change.before() : change.after()))
+                + (old == null ? 0 : HeapEstimator.of(old, (int) EventBacklogs.length(change.before())));
         backlog.addDecoded(change, bytes);
         return () -> backlog.add(-bytes);
     }
@@ -487,8 +470,7 @@ public final class EventDispatcher<K, V> {
     /** Removes all listeners and stops delivery. Returns the listeners and filters, which the caller must close. */
     public synchronized List<UserCallback<?>> close() {
         unsubscribe();
-        queue.clear();
-        backlog.close();
+        queue.close();
         List<UserCallback<?>> parts = registrations.stream()
                 .<UserCallback<?>>flatMap(each -> each.userObjects().stream())
                 .toList();

@@ -1,9 +1,12 @@
 package io.concordcache.jcache.event;
 
+import io.concordcache.jcache.CacheEventGapListener;
 import io.concordcache.jcache.operation.ExceptionTranslator;
 import io.concordcache.jcache.operation.UserCallback;
 import io.concordcache.jcache.operation.UserCallbackFactory;
+import io.concordcache.raft.log.Log;
 import java.util.List;
+import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.configuration.CacheEntryListenerConfiguration;
 import javax.cache.configuration.Factory;
@@ -59,8 +62,17 @@ public final class ListenerRegistration<K, V> {
         };
     }
 
-    /**
-     * Passes the event to the listener if the filter accepts it.
+    /** Tells the listener of a gap, if it asks for that. Only a {@link VirtualMachineError} is thrown. */
+void deliverGap(Cache<K, V> source) {
+ try {
+  listener.run(target -> { if (target instanceof CacheEventGapListener gaps) { gaps.onGap(source); } });
+ } catch (Throwable e) {
+  Log.of(EventDispatcher.class).warn("a listener of cache '{}' failed to handle a gap", source.getName(), ExceptionTranslator.userCause(e));
+ }
+}
+
+/**
+ * Passes the event to the listener if the filter accepts it.
      *
      * @throws CacheEntryListenerException wrapping anything that either throws, except a {@link VirtualMachineError}
      */

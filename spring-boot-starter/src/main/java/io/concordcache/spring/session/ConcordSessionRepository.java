@@ -1,5 +1,6 @@
 package io.concordcache.spring.session;
 
+import io.concordcache.jcache.event.EventQueue;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.store.CacheStore;
@@ -65,7 +66,7 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
                 () -> {
                     CacheStore serving = store.get();
                     bytes.keepTemplatesIn(serving.memory().nearCaches());
-                    return serving;
+                    events.open(settings.cache(), serving); return serving;
                 },
                 settings,
                 events);
@@ -168,7 +169,7 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
     // Events
 
     /** Runs on the event thread. */
-    private void publish(Change change) {
+    private void publish(EventQueue.Item item) { Change change = item.change(); if (change == null) { publisher.publishEvent(new SessionEventGapEvent(this)); return; }
         boolean isNew = change.kind() == Change.Kind.CREATED;
         Entry entry = isNew ? change.after() : change.before();
         if (entry == null || !(SessionValue.of(entry.value()) instanceof SessionValue.State state)) {

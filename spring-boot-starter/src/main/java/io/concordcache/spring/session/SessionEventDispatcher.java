@@ -1,15 +1,21 @@
 package io.concordcache.spring.session;
 
+import io.concordcache.jcache.event.EventBacklogs;
+import io.concordcache.jcache.event.EventQueue;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import java.util.EnumSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -18,15 +24,15 @@ import org.slf4j.Logger;
 final class SessionEventDispatcher implements ChangeListener, AutoCloseable {
     private static final Logger LOG = Log.of(SessionEventDispatcher.class);
 
-    private final Consumer<Change> consumer;
+    private final Consumer<EventQueue.Item> consumer;
     private final Runnable onPossibleLoss;
-    private final ExecutorService thread;
+    private final ExecutorService thread; private final AtomicBoolean isScheduled = new AtomicBoolean(); private @Nullable EventQueue queue;
 
     /**
      * @param onPossibleLoss runs when the cache may have been destroyed; must not block
      * @param loader the context class loader for the application's listeners
      */
-    SessionEventDispatcher(Consumer<Change> consumer, Runnable onPossibleLoss, ClassLoader loader) {
+    SessionEventDispatcher(Consumer<EventQueue.Item> consumer, Runnable onPossibleLoss, ClassLoader loader) {
         this.onPossibleLoss = onPossibleLoss;
         this.consumer = consumer;
         this.thread = Executors.newSingleThreadExecutor(task -> {
@@ -36,10 +42,14 @@ final class SessionEventDispatcher implements ChangeListener, AutoCloseable {
         });
     }
 
-    @Override
-    public void changed(Change change) {
+    /** Must precede the subscription. */
+synchronized void open(String cache, CacheStore store) { if (queue == null) { queue = new EventQueue(cache, store, new EventBacklogs(store.memory())); } }
+
+private synchronized EventQueue queue() { return Objects.requireNonNull(queue); }
+
+@Override public void changed(Change change) {
         switch (change.kind()) {
-            case CREATED, REMOVED, EXPIRED, EVICTED -> enqueue(change);
+            case CREATED, REMOVED, EXPIRED, EVICTED -> { var unused = queue().add(change); deliverSoon(); }
             case DESTROYED -> onPossibleLoss.run();
             case UPDATED, TOUCHED, CLEARED, ATTACHED, DETACHED, SLOTS_RELEASED, SLOTS_ACTIVATED, SLOTS_CLEARED -> {}
         }
@@ -56,27 +66,32 @@ final class SessionEventDispatcher implements ChangeListener, AutoCloseable {
     }
 
     @Override
-    public void missed() {
+    public void missed() { queue().addGap(); deliverSoon();
         onPossibleLoss.run();
     }
 
-    private void enqueue(Change change) {
+    private void deliverSoon() {
         try {
-            thread.execute(() -> deliver(change));
+            if (isScheduled.compareAndSet(false, true)) { thread.execute(this::deliverQueued); }
         } catch (RejectedExecutionException e) {
-            // the application is shutting down
+            queue().close(); // the application is shutting down
         }
     }
 
-    private void deliver(Change change) {
-        try {
-            consumer.accept(change);
-        } catch (RuntimeException e) {
-            if (!thread.isShutdown()) {
-                LOG.warn("A session listener failed", e);
-            }
-        }
-    }
+private void deliverQueued() {
+ isScheduled.set(false);
+ for (EventQueue.Item item = queue().poll(); item != null; item = queue().poll()) {
+  try { consumer.accept(item); } catch (RuntimeException e) {
+   if (!thread.isShutdown()) { LOG.warn("A session listener failed", e); }
+  } catch (Error e) {
+   deliverSoon(); // on the next thread
+   throw e;
+  } finally {
+   Change change = item.change();
+   if (change != null) { queue().release(change); }
+  }
+ }
+}
 
     @Override
     public boolean isAwaited() {

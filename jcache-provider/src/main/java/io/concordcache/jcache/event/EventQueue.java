@@ -1,0 +1,115 @@
+package io.concordcache.jcache.event;
+
+import io.concordcache.raft.core.Change;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.ChangeListener;
+import io.concordcache.raft.store.EventGaps;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The undelivered changes of one cache, within its {@link EventBacklogs backlog}, and the gaps between them. Each lost change is followed by a gap
+ * that has not been taken yet. Thread-safe; does not block.
+ */
+public final class EventQueue {
+    private static final Logger LOG = Log.of(EventDispatcher.class);
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Item GAP = new Item(null);
+
+    /** @param change null for a gap */
+    public record Item(@Nullable Change change) {}
+
+    private final String cache;
+    private final EventBacklogs.Backlog backlog;
+    private final LongAdder storeGaps;
+    private final LongAdder gaps = new LongAdder();
+
+    // Guarded by this. The list is linked, so that it shrinks after a burst.
+    private final Deque<Item> items = new ConcurrentLinkedDeque<>();
+    private boolean isDropping;
+    private long unloggedDrops;
+    private long logDropsNanos = System.nanoTime();
+
+    public EventQueue(String cache, CacheStore store, EventBacklogs backlogs) {
+        this.cache = cache;
+        this.backlog = backlogs.open();
+        this.storeGaps = EventGaps.of(store);
+    }
+
+    EventBacklogs.Backlog backlog() {
+        return backlog;
+    }
+
+    /** Returns false if the change was dropped. */
+    public boolean add(Change change) {
+        boolean isAdmitted = backlog.admit(change, EventBacklogs.bytesOf(change));
+        synchronized (this) {
+            if (isAdmitted) {
+                items.add(new Item(change));
+            } else {
+                drop();
+            }
+            isDropping = !isAdmitted;
+        }
+        return isAdmitted;
+    }
+
+    private void drop() {
+        if (!isDropping) {
+            countGap();
+        }
+        appendGap();
+        unloggedDrops++;
+        long now = System.nanoTime();
+        if (now - logDropsNanos >= 0) {
+            LOG.warn("the listeners of cache '{}' missed {} change(s): their backlog exceeds the memory budget; make them faster, or raise memory.max", cache, unloggedDrops);
+            unloggedDrops = 0;
+            logDropsNanos = now + LOG_INTERVAL_NANOS;
+        }
+    }
+
+    /** Follows {@link ChangeListener#missed}. */
+    public synchronized void addGap() {
+        countGap();
+        appendGap();
+        LOG.warn("the listeners of cache '{}' may have missed changes: no member has their history (see memory.max), or the cache or its store was replaced", cache);
+    }
+
+    private void appendGap() {
+        if (!GAP.equals(items.peekLast())) {
+            items.add(GAP);
+        }
+    }
+
+    void countGap() {
+        gaps.increment();
+        storeGaps.increment();
+    }
+
+    long gaps() {
+        return gaps.sum();
+    }
+
+    boolean isEmpty() {
+        return items.isEmpty();
+    }
+
+    /** Takes the next item, or returns null. A change counts against the backlog until it is {@linkplain #release released}. */
+    public synchronized @Nullable Item poll() {
+        return items.poll();
+    }
+
+    public void release(Change change) {
+        backlog.add(-EventBacklogs.bytesOf(change));
+    }
+
+    public synchronized void close() {
+        items.clear();
+        backlog.close();
+    }
+}

@@ -1,0 +1,81 @@
+package io.concordcache.jcache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.raft.store.EventGaps;
+import io.concordcache.raft.store.StoreHolder;
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.Serializable;
+import java.net.URI;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.LongAdder;
+import javax.cache.Cache;
+import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
+import javax.cache.configuration.MutableConfiguration;
+import javax.cache.event.CacheEntryCreatedListener;
+import javax.cache.event.CacheEntryEvent;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A listener learns of each loss, in order with its events. */
+@Timeout(60) class EventGapTest extends JCacheFixture {
+ private static final String GAP = "gap";
+
+ private record Listener(Runnable before, List<Object> heard) implements CacheEntryCreatedListener<Object, Object>, CacheEventGapListener {
+  @Override public void onCreated(Iterable<CacheEntryEvent<?, ?>> events) { before.run(); events.forEach(event -> heard.add(event.getKey())); }
+
+  @Override public void onGap(Cache<?, ?> cache) { heard.add(GAP); throw new IllegalStateException("does not reach the writer"); }
+ }
+
+ @SuppressWarnings("serial") static final class Unreadable implements Serializable {
+  private void readObject(ObjectInputStream in) throws IOException { throw new IOException("another version"); }
+ }
+
+ @Override URI uri() { return URI.create("concord:local?memory.max=4MB&caches.default.compression=lz4"); }
+
+ private static List<Object> listen(Cache<Object, Object> cache, boolean isSynchronous, Runnable before) {
+  Listener listener = new Listener(before, new CopyOnWriteArrayList<>());
+  cache.registerCacheEntryListener(new MutableCacheEntryListenerConfiguration<>(() -> listener, null, false, isSynchronous));
+  return listener.heard;
+ }
+
+ @Test void anOverflowIsOneGapAfterTheLastEvent() {
+  Cache<Object, Object> cache = manager.createCache(name, new MutableConfiguration<>());
+  LongAdder ofStore = EventGaps.of(manager.unwrap(StoreHolder.class).store());
+  long before = ofStore.sum();
+  RolesFixture.Gate gate = new RolesFixture.Gate();
+  List<Object> heard = listen(cache, false, gate);
+  List<Object> decoded = listen(cache, true, () -> {});
+
+  for (int key = 0; Collections.frequency(decoded, GAP) < 3; key++) { cache.put(key, "x".repeat(1 << 17)); }
+  gate.release();
+  await().until(() -> heard.contains(GAP));
+  cache.put("next", "");
+
+  await().until(() -> heard.contains("next"));
+  assertThat(heard).startsWith(0, 1).endsWith(heard.size() - 3, GAP, "next");
+  assertThat(cache.unwrap(ConcordCache.class).eventGaps()).isOne();
+  assertThat(ofStore.sum()).isEqualTo(before + 1);
+ }
+
+ @ParameterizedTest @ValueSource(booleans = {false, true})
+ void anUnreadableValueIsAGapOnlyForThoseWhoWantIt(boolean isSynchronous) {
+  Cache<Object, Object> cache = manager.createCache(name, new MutableConfiguration<>());
+  List<Object> heard = listen(cache, isSynchronous, () -> {});
+
+  cache.put(1, "");
+  cache.put(1, new Unreadable());
+  cache.put(2, "");
+  cache.put(3, new Unreadable());
+  cache.put(4, "");
+
+  await().untilAsserted(() -> assertThat(heard).containsExactly(1, 2, GAP, 4));
+  assertThat(cache.unwrap(ConcordCache.class).eventGaps()).isOne();
+ }
+}
