@@ -2,11 +2,13 @@ package io.concordcache.jcache;
 
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.StoreCacheHandle;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -24,11 +26,15 @@ final class CacheRecreator {
     private volatile long id;
     private volatile @Nullable CacheDefinition definition;
 
+    /** The value of {@link CacheStore#rollbacks} when the cache had this id. Guarded by this. */
+    private long rollbacks;
+
     CacheRecreator(CacheStore store, String name, long cacheId, WeakSubscriptions subscriptions) {
         this.store = store;
         this.name = name;
         this.subscriptions = subscriptions;
         this.id = cacheId;
+        this.rollbacks = store.rollbacks();
         this.canBeLost = store.canLoseCaches();
     }
 
@@ -51,7 +57,7 @@ final class CacheRecreator {
 
     /**
      * Handles the store's response that no cache has this id. Returns true if the cache was lost and now exists again, and false if it
-     * was destroyed.
+     * was destroyed, or a cache with other types has taken its name.
      */
     boolean recreateIfLost(long lostId) {
         return canBeLost && recreate(lostId);
@@ -67,15 +73,27 @@ final class CacheRecreator {
         }
         // A tick is a barrier: it returns after all earlier events were delivered, including the cache's destruction.
         var unused = store.execute(new Command.Tick());
-        if (subscriptions.sawDestroyed() || !StoreCacheHandle.mayBeLost(lostId, store.caches())) {
+        if (subscriptions.sawDestroyed() || !store.checkLost(lostId, rollbacks, store.caches())) {
             return false;
         }
         Outcome created = store.execute(new Command.CreateCache(Amendment.plain(last)));
         long now = created.afterVersion(); // also if another client recreated it first
-        store.onLogReset();
+        if (!created.held() && !hasSameTypes(now, last)) {
+            return false;
+        }
+        rollbacks = store.rollbacks();
         id = now;
         subscriptions.resubscribeAll(now);
         LOG.warn("the cache '{}' was lost because the members restarted without data; it was recreated empty", name);
         return true;
+    }
+
+    private boolean hasSameTypes(long successorId, CacheDefinition own) {
+        CacheInfo successor = store.cache(name);
+        return successor != null
+                && successor.id() == successorId
+                && Stream.of(DefinitionTranslator.KEY_TYPE, DefinitionTranslator.VALUE_TYPE)
+                        .allMatch(type -> Objects.equals(
+                                successor.definition().attributes().get(type), own.attributes().get(type)));
     }
 }

@@ -55,13 +55,13 @@ final class WeakSubscriptions {
             subscription.close();
             try {
                 subscription = store.subscribe(cacheId, new WeakListener(this));
-                listener.missed();
             } catch (StoreException e) {
                 LOG.warn(
                         "a listener of cache '{}' could not resubscribe, and receives no events until the cache is reopened",
                         name,
                         e);
             }
+            listener.missed();
         }
 
         void changed(Change change) {

@@ -224,6 +224,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
                 : new MemberChannels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), traces);
         breaker = new CircuitBreaker(shard, settings.operationTimeout(), this::probe);
         servers = new ServerPool(settings.servers(), channels, this::checkOpen, breaker);
+        channels.watchHistory(servers);
         relays = channels.relayThrough(servers::byPreference);
         admin = new ClientAdmin(servers, channels, settings.operationTimeout());
         scheduler = StoreThreads.timer("concord-client-timer");
@@ -441,8 +442,11 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     @Override
     public Iterator<Bytes> keys(long cacheId, ReadLevel level) {
         checkOpen();
-        Runnable checkAvailable = availability(level);
-        return bulkReads.keys(new Request.Keys(cacheId, level, reads.minIndex(level)), checkAvailable);
+        return reads.fromOneLog(
+                level,
+                operationTimeout(),
+                (left, check) -> bulkReads.keys(new Request.Keys(cacheId, level, reads.minIndex(level)), check),
+                keys -> {});
     }
 
     @Override
@@ -452,11 +456,17 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     }
 
     private List<Response.SizedCache> sizedCaches() {
-        if (servers.read(new Request.Caches(), ReadLevel.LINEARIZABLE, settings.operationTimeout())
+        return reads.fromOneLog(ReadLevel.LINEARIZABLE, operationTimeout(), this::listCaches, list -> {
+                    reads.recordIndex(list.index());
+                    reads.clock().observed(list.nowMillis());
+                })
+                .caches();
+    }
+
+    private Response.CacheList listCaches(Duration timeout, Runnable check) {
+        if (servers.send(new Request.Caches(), timeout, ServerPool.attemptTimeout(timeout), check)
                 instanceof Response.CacheList list) {
-            reads.recordIndex(list.index());
-            reads.clock().observed(list.nowMillis());
-            return list.caches();
+            return list;
         }
         throw new StoreUnavailableException("not read: a member sent an unexpected response");
     }
@@ -569,6 +579,17 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     @Override
     public Subscription onOutageChange(Runnable listener) {
         return breaker.onChange(listener);
+    }
+
+    @Override
+    public long rollbacks() {
+        return servers.logGeneration();
+    }
+
+    @Override
+    public boolean checkLost(long cacheId, long rollbacksBefore, List<CacheInfo> remaining) {
+        return servers.hasUndone(cacheId, rollbacksBefore)
+                || (!servers.hasEpochs() && CacheStore.super.checkLost(cacheId, rollbacksBefore, remaining));
     }
 
     @Override

@@ -219,14 +219,15 @@ final class NearCacheReader implements EntryReader {
     }
 
     /**
-     * Returns the version of the near-cache entry, so that a value that is read twice need not be decoded a third time.
+     * Derives a revision from the near-cache entry's version, so that a value that is read twice need not be decoded a third time.
      */
     @Override
     public long revision(Bytes key) {
+        long mask = reads.revisionMask();
         LeasedNearCache.CachedRead<Entry> copy =
                 leased == null || ended ? null : leased.view().get(key, System.nanoTime());
         Entry entry = copy == null ? null : copy.entry();
-        return entry == null ? NO_REVISION : entry.version();
+        return entry == null ? NO_REVISION : entry.version() ^ mask;
     }
 
     @Override
@@ -238,7 +239,7 @@ final class NearCacheReader implements EntryReader {
         LeasedNearCache.CachedRead<Entry> copy = leasedEntry(cache, key);
         Entry entry = copy == null ? null : copy.entry();
         return entry != null
-                && entry.version() == revision
+                && (entry.version() ^ reads.revisionMask()) == revision
                 && entry.expiresAtMillis() == expiresAtMillis
                 && hit(key, entry) != null;
     }

@@ -10,11 +10,17 @@ import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads from a member, and tracks the highest log index and timestamps that this client has seen. Thread-safe. */
 final class RemoteReader {
+    private static final long SLOW_READ_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final ServerPool servers;
     private final Duration operationTimeout;
     private final LeaderClock clock = new LeaderClock(System::currentTimeMillis, System::nanoTime);
@@ -25,6 +31,8 @@ final class RemoteReader {
 
     /** The highest load timestamp that a member of this cluster has sent. */
     private final AtomicLong loadStamp = new AtomicLong();
+
+    private volatile long revisionMask = newRevisionMask();
 
     RemoteReader(ServerPool servers, Duration operationTimeout) {
         this.servers = servers;
@@ -43,20 +51,58 @@ final class RemoteReader {
 
     /** As {@link #read(long, List, ReadLevel)}, with this timeout. */
     Response.Entries read(long cacheId, List<Bytes> keys, ReadLevel level, Duration timeout) {
+        return fromOneLog(
+                level,
+                timeout,
+                (left, check) -> {
+                    Request request = new Request.Read(cacheId, keys, level, minIndex(level));
+                    Response response = servers.send(request, left, ServerPool.attemptTimeout(left), check);
+                    if (response instanceof Response.Entries entries && entries.entries().size() == keys.size()) {
+                        return entries;
+                    }
+                    throw new StoreUnavailableException("not read: unexpected response " + response);
+                },
+                this::recordResponse);
+    }
+
+    /**
+     * Makes a read, and repeats it if the log is rolled back meanwhile: it may have the old log's result, or wait for its index.
+     *
+     * @param read receives the remaining time, and a check to run while it waits
+     * @param record records the result; never runs after the reset that would have to undo it
+     */
+    <T> T fromOneLog(ReadLevel level, Duration timeout, BiFunction<Duration, Runnable, T> read, Consumer<T> record) {
         long began = System.nanoTime();
         Duration left = timeout;
-        while (true) {
+        do {
             long generation = servers.logGeneration();
-            Response response = servers.read(new Request.Read(cacheId, keys, level, minIndex(level)), level, left);
-            if (!(response instanceof Response.Entries entries)
-                    || entries.entries().size() != keys.size()) {
-                throw new StoreUnavailableException("not read: unexpected response " + response);
-            }
-            if (servers.runIfSameLog(generation, () -> recordResponse(entries))) {
-                return entries;
+            try {
+                T result = read.apply(left, () -> checkWaiting(level, began, generation));
+                if (servers.runIfSameLog(generation, () -> record.accept(result))) {
+                    return result;
+                }
+            } catch (StoreUnavailableException e) {
+                if (generation == servers.logGeneration()) {
+                    throw e;
+                }
             }
             left = timeout.minusNanos(System.nanoTime() - began);
+        } while (!left.isNegative());
+        throw rolledBack();
+    }
+
+    private void checkWaiting(ReadLevel level, long began, long generation) {
+        servers.checkAvailable(level, began);
+        if (generation != servers.logGeneration()) {
+            throw rolledBack();
         }
+        if (level == ReadLevel.SESSION && System.nanoTime() - began > SLOW_READ_NANOS) {
+            servers.probeAll(); // a member reports a new epoch only with a response
+        }
+    }
+
+    private static StoreUnavailableException rolledBack() {
+        return new StoreUnavailableException("not read: the servers have just lost their newest writes");
     }
 
     /** Records the log index, the leader's time and the timestamps of a response. */
@@ -99,11 +145,22 @@ final class RemoteReader {
         return newest.get();
     }
 
-    /** Forgets the session's position, because a new cluster has replaced the old one. */
+    /** Forgets the session's position, the leader's time and the revisions, because the log was rolled back. */
     void reset() {
         newest.set(0);
         lastStamp.set(0);
         loadStamp.set(0);
+        clock.followNextObservation();
+        revisionMask = newRevisionMask();
+    }
+
+    private static long newRevisionMask() {
+        return ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
+    }
+
+    /** Returns the bits that turn a version into a revision. They change with a rollback, after which versions may be reused. */
+    long revisionMask() {
+        return revisionMask;
     }
 
     void recordLoadStamp(long stamp) {

@@ -1,6 +1,7 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.commit.CircuitBreaker;
+import io.concordcache.raft.link.LinkHistory;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.RefusedLinkException;
 import io.concordcache.raft.link.ResponseMapper;
@@ -13,6 +14,7 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.RollbackDetector;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,7 +42,7 @@ import org.slf4j.Logger;
  * uses the configured addresses, which may be mapped ports or load balancers, and assumes nothing about the member
  * behind each.
  */
-final class ServerPool {
+final class ServerPool implements LinkHistory.Listener {
     /** How long to wait for a response before failing over. */
     static final long ATTEMPT_MILLIS = 2000;
 
@@ -76,8 +78,11 @@ final class ServerPool {
     /** When that list was last confirmed. Guarded by this. */
     private long confirmedAt;
 
-    /** How often the log was replaced, by a recovery or a new cluster. Guarded by this. */
-    private long logGeneration;
+    /** Is changed only under this lock, together with the reset that follows. */
+    private final RollbackDetector rollbacks = new RollbackDetector();
+
+    /** Whether the log that served the last call has epochs. Guarded by this. */
+    private boolean hasEpochs;
 
     /** Members of any other cluster reject this client. */
     private volatile ClusterId clusterId = ClusterId.NONE;
@@ -125,8 +130,8 @@ final class ServerPool {
     }
 
     /**
-     * @param listener runs before the client switches to a cluster that has replaced its own, or to another recovery
-     *     epoch, whose log may lack entries that the client has seen; must not block
+     * @param listener runs before the client switches to a log that may lack entries that it has seen: that of a new
+     *     cluster, a recovery, or an older directory; must not block
      */
     void onNewCluster(Runnable listener) {
         onNewCluster = listener;
@@ -139,12 +144,47 @@ final class ServerPool {
 
     /** Forgets the log of this generation, which has become shorter although the cluster id is the same. */
     synchronized void onRollback(long generation) {
-        if (generation == logGeneration) {
-            LOG.warn("The members {} have restarted with an older state, and lost their newest writes", advertised);
-            logGeneration++;
-            configurationIndex = -1;
-            onNewCluster.run();
+        if (generation == logGeneration()) {
+            rollbacks.onPossibleLoss();
+            forgetLog();
         }
+    }
+
+    private void forgetLog() {
+        LOG.warn("The members {} have restarted with an older state, and lost their newest writes", advertised);
+        configurationIndex = -1;
+        onNewCluster.run();
+    }
+
+    @Override
+    public synchronized void onReported(Response.History history, long index) {
+        if (history.clusterId().equals(clusterId) && !rollbacks.isAbandoned(history.epochs())) {
+            observe(history, index);
+        }
+    }
+
+    @Override
+    public synchronized void onServed(Response.@Nullable History history, long index) {
+        hasEpochs = history != null && history.epochs().lastId() != 0;
+        if (history != null && history.clusterId().matches(clusterId)) {
+            observe(history, index);
+        }
+    }
+
+    private void observe(Response.History history, long index) {
+        if (rollbacks.observe(history.epochs(), index)) {
+            forgetLog();
+        }
+    }
+
+    /** Returns whether every rollback is detected, with its extent. */
+    synchronized boolean hasEpochs() {
+        return hasEpochs;
+    }
+
+    /** Returns whether a rollback since this {@link #logGeneration} has undone the operation with this timestamp. */
+    synchronized boolean hasUndone(long stamp, long generation) {
+        return rollbacks.hasUndone(stamp, generation);
     }
 
     /** @param listener receives the load timestamps in probe responses from this client's cluster; must not block */
@@ -215,13 +255,13 @@ final class ServerPool {
                     clusterId.text(),
                     here.all(),
                     id.text());
-            logGeneration++;
+            rollbacks.onNewCluster();
             onNewCluster.run();
             reachable.clear();
             reachable.put(asked.address(), true);
         } else if (recoveries != 0) {
             LOG.warn("The cluster was recovered and may have lost its newest writes; continuing with {}", here.all());
-            logGeneration++;
+            rollbacks.onPossibleLoss();
             onNewCluster.run();
         }
         if (id.isKnown()) {
@@ -364,15 +404,16 @@ final class ServerPool {
 
     /** Returns the argument for {@link #runIfSameLog}; call it before choosing a member. */
     synchronized long logGeneration() {
-        return logGeneration;
+        return rollbacks.count();
     }
 
     /** Records a response unless it may refer to a log that has been replaced. Returns whether it did. */
     synchronized boolean runIfSameLog(long generation, Runnable record) {
-        if (generation == logGeneration) {
+        boolean isSame = generation == logGeneration();
+        if (isSame) {
             record.run();
         }
-        return generation == logGeneration;
+        return isSame;
     }
 
     /** Returns the addresses in use. */
@@ -531,7 +572,8 @@ final class ServerPool {
         return send(request, timeout, attempt, () -> checkAvailable(level, began));
     }
 
-    private Response send(Request request, Duration timeout, Duration attempt, Runnable checkAvailable) {
+    /** @param checkAvailable runs before and during each attempt, and throws to end the call */
+    Response send(Request request, Duration timeout, Duration attempt, Runnable checkAvailable) {
         return withFailover(
                 timeout,
                 attempt,

@@ -38,6 +38,7 @@ public final class MemberChannels implements AutoCloseable {
     private volatile Listener listener = new Listener() {};
 
     private volatile Supplier<ClusterId> clusterId = () -> ClusterId.NONE;
+    private volatile LinkHistory.@Nullable Listener historyListener;
     private volatile boolean closed;
 
     /** Receives connection events, on threads that must not be blocked. */
@@ -106,6 +107,11 @@ public final class MemberChannels implements AutoCloseable {
         listener = to;
     }
 
+    /** Asks each member for the history of its log. Call it before the first request. */
+    public void watchHistory(LinkHistory.Listener to) {
+        historyListener = to;
+    }
+
     /** Sends this cluster id with later calls, so that members of another cluster reject them. */
     public void setClusterId(Supplier<ClusterId> id) {
         clusterId = id;
@@ -171,7 +177,7 @@ public final class MemberChannels implements AutoCloseable {
 
     private MemberConnection connection(Member member) {
         return connections.computeIfAbsent(
-                member.address(), address -> new MemberConnection(member, connectionContext));
+                member.address(), address -> new MemberConnection(member, connectionContext, historyListener));
     }
 
     /**

@@ -46,6 +46,7 @@ final class MemberConnection {
 
     private final LinkContext context;
     private final Member member;
+    private final LinkHistory.@Nullable Listener historyListener;
     private final AtomicLong ids = new AtomicLong();
     private final Map<Long, Call> calls = new ConcurrentHashMap<>();
     private final AtomicBoolean connecting = new AtomicBoolean();
@@ -60,7 +61,8 @@ final class MemberConnection {
     /** Whether it runs release 0.2.0 or older, which cannot read an {@link Envelope}. */
     private volatile boolean readsNoEnvelope;
 
-    MemberConnection(Member member, LinkContext context) {
+    MemberConnection(Member member, LinkContext context, LinkHistory.@Nullable Listener historyListener) {
+        this.historyListener = historyListener;
         this.context = context;
         this.member = member;
     }
@@ -231,6 +233,9 @@ final class MemberConnection {
             older = false; // it may have been upgraded
             readsNoEnvelope = false;
             context.authenticate(made);
+            if (historyListener != null) { // no call has the id 0, so an older member's rejection is ignored
+                var unused = made.send(Link.Kind.CALL, 0, RequestCodec.encode(context.cluster(), new Request.WatchHistory()));
+            }
             link = made;
             connecting.set(false);
             if (context.isClosed().getAsBoolean()) {
@@ -267,6 +272,7 @@ final class MemberConnection {
         private final Map<Long, Response> probeResponses = new HashMap<>();
         private final Map<Call, Response> rejections = new LinkedHashMap<>();
         private @Nullable PeerDialect dialect;
+        private final @Nullable LinkHistory history = historyListener == null ? null : new LinkHistory(historyListener);
 
         @Override
         public void received(Link.Kind kind, long id, ByteBuffer body) throws IOException {
@@ -301,7 +307,11 @@ final class MemberConnection {
 
         private void pushed(ByteBuffer body) throws IOException {
             try {
-                context.onPush().accept(member, ResponseCodec.decode(body));
+                Response message = ResponseCodec.decode(body);
+                if (history != null) {
+                    history.onPush(message);
+                }
+                context.onPush().accept(member, message);
             } catch (CorruptDataException e) {
                 throw new IOException(
                         "cannot decode a pushed message", e); // continuing could serve invalidated entries
@@ -312,6 +322,9 @@ final class MemberConnection {
             if (!PeerDialect.mayBeMisread(response)) {
                 if (call.hasEnvelope && dialect == null) {
                     dialect = PeerDialect.READS_ENVELOPES;
+                }
+                if (history != null) {
+                    history.onResponse(call.request, response);
                 }
                 call.complete(response);
             } else if (dialect != null) {

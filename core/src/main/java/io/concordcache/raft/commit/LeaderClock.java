@@ -17,6 +17,8 @@ public final class LeaderClock {
     /** The value of {@code seenAhead} at the last leader change, until the new leader's time is known. */
     private volatile long seenBefore;
 
+    private volatile boolean followsNext;
+
     public LeaderClock(LongSupplier wallMillis, LongSupplier nanoTime) {
         this.wallMillis = wallMillis;
         this.nanoTime = nanoTime;
@@ -60,10 +62,16 @@ public final class LeaderClock {
         seenBefore = seenAhead;
     }
 
+    /** Lets the next observed time set the estimate back, because the log was replaced by one whose clock may be behind. */
+    public void followNextObservation() {
+        followsNext = true;
+    }
+
     /** Records the leader's time of an applied log entry. */
     public void observed(long leaderMillis) {
         long offset = leaderMillis - nanoMillis();
-        if (offset > seenAhead) {
+        if (followsNext || offset > seenAhead) {
+            followsNext = false;
             seenAhead = offset;
         }
     }

@@ -202,6 +202,29 @@ public interface CacheStore extends AutoCloseable {
     }
 
     /**
+     * Returns a number that grows whenever this node finds that the store may have lost writes that it had seen. Versions and timestamps
+     * are comparable only while it stays the same, as it does through restarts and failovers that lose nothing.
+     */
+    default long rollbacks() {
+        return 0;
+    }
+
+    /**
+     * Decides whether a missing cache was lost in a rollback, rather than destroyed. A store that cannot detect every rollback assumes
+     * one unless an older cache remains, and then calls {@link #onLogReset}.
+     *
+     * @param rollbacksBefore the value of {@link #rollbacks} when the cache was opened
+     * @param remaining the result of {@link #caches} after the cache was found to be missing
+     */
+    default boolean checkLost(long cacheId, long rollbacksBefore, List<CacheInfo> remaining) {
+        boolean isLost = remaining.stream().noneMatch(info -> info.id() <= cacheId);
+        if (isLost) {
+            onLogReset();
+        }
+        return isLost;
+    }
+
+    /**
      * Subscribes to the changes of a cache. The listener is called in log order on the thread that applies the log, so
      * it must return quickly and must not call the store. It receives every change applied after this method returns.
      */

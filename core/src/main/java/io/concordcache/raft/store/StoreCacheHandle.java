@@ -1,8 +1,6 @@
 package io.concordcache.raft.store;
 
-import io.concordcache.raft.core.CacheInfo;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,11 +22,6 @@ public class StoreCacheHandle<T extends StoreCacheHandle.Resources> {
     private final AtomicReference<@Nullable T> unclosed = new AtomicReference<>();
     private volatile @Nullable T current;
     private volatile boolean isClosed;
-
-    /** Returns whether a missing cache may have been lost with the whole store. If one at least as old remains, it was destroyed. */
-    public static boolean mayBeLost(long cacheId, List<CacheInfo> remaining) {
-        return remaining.stream().noneMatch(info -> info.id() <= cacheId);
-    }
 
     /** Returns whether the store rejected a request because its cache does not exist. */
     public static boolean isMissing(@Nullable Throwable failure) {

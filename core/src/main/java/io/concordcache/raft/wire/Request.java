@@ -338,6 +338,14 @@ public sealed interface Request {
         }
     }
 
+    /** Asks a member to push its {@link Response.History} on this link: now, and ahead of the first response from each new epoch. */
+    record WatchHistory() implements Request {
+        @Override
+        public void needs(Needs needs) {
+            // open to all, like the log position in a probe
+        }
+    }
+
     /** Controls the stream that the id of its frame names. */
     sealed interface StreamControl {}
 

@@ -84,7 +84,8 @@ public final class RequestCodec {
         STARTING,
         OPEN_STREAM,
         STREAM_CREDIT,
-        CANCEL_STREAM
+        CANCEL_STREAM,
+        WATCH_HISTORY
     }
 
     private RequestCodec() {}
@@ -259,6 +260,8 @@ public final class RequestCodec {
             out.writeVarLong(credit.bytes());
         } else if (request instanceof Request.CancelStream) {
             EnumCodec.write(out, RequestTag.CANCEL_STREAM);
+        } else if (request instanceof Request.WatchHistory) {
+            EnumCodec.write(out, RequestTag.WATCH_HISTORY);
         } else if (request instanceof Request.Token token) {
             EnumCodec.write(out, RequestTag.TOKEN);
             out.writeString(token.text());
@@ -377,6 +380,7 @@ public final class RequestCodec {
             case OPEN_STREAM -> readOpenStream(in);
             case STREAM_CREDIT -> new Request.StreamCredit(in.readVarLong());
             case CANCEL_STREAM -> new Request.CancelStream();
+            case WATCH_HISTORY -> new Request.WatchHistory();
             case TOKEN -> new Request.Token(in.readString());
         };
     }

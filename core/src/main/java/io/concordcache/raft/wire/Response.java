@@ -225,6 +225,9 @@ public sealed interface Response {
         }
     }
 
+    /** The identity of a member's log, and an index that it has reached. Pushed after a {@link Request.WatchHistory}. */
+    record History(ClusterId clusterId, Epochs epochs, long index) implements Response {}
+
     /** A cache and its number of entries. */
     record SizedCache(CacheInfo info, long size) {}
 

@@ -78,7 +78,8 @@ public final class ResponseCodec {
         SHARD_WITH_DETAILS,
         SHARD_EFFECTS,
         PREVIEW,
-        FRAGMENT
+        FRAGMENT,
+        HISTORY
     }
 
     private ResponseCodec() {}
@@ -134,6 +135,11 @@ public final class ResponseCodec {
             EnumCodec.write(out, ResponseTag.FRAGMENT);
             out.writeVarLong(fragment.totalBytes());
             out.writeBytes(fragment.bytes());
+        } else if (response instanceof Response.History history) {
+            EnumCodec.write(out, ResponseTag.HISTORY);
+            writeClusterId(out, history.clusterId());
+            history.epochs().writeTo(out);
+            out.writeVarLong(history.index());
         } else if (response instanceof Response.Preview preview) {
             EnumCodec.write(out, ResponseTag.PREVIEW);
             out.writeString(preview.effect());
@@ -300,6 +306,7 @@ public final class ResponseCodec {
         return switch (tag) {
             case DONE -> new Response.Done();
             case FRAGMENT -> new Response.Fragment(in.readVarLong(), in.readBytes());
+            case HISTORY -> new Response.History(readClusterId(in), Epochs.readFrom(in), in.readVarLong());
             case PREVIEW -> new Response.Preview(in.readString());
             case NOT_LEADER -> new Response.NotLeader(readOptional(in, FieldCodec::readMember));
             case FAILED ->

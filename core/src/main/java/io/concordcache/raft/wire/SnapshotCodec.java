@@ -74,7 +74,8 @@ public final class SnapshotCodec {
         WRITE_TIMES,
         PREFIX_FLOOR,
         LOCKED_PREFIXES,
-        VERSION_FLOOR
+        VERSION_FLOOR,
+        EPOCHS
     }
 
     private SnapshotCodec() {}
@@ -91,7 +92,12 @@ public final class SnapshotCodec {
 
     /** Writes and closes the view; returns the number of bytes. Does not close the stream. */
     public static long write(StateView view, String cluster, OutputStream out) throws IOException {
-        return write(view, cluster, view.level(), true, out);
+        return write(view, cluster, Epochs.NONE, out);
+    }
+
+    /** Like {@link #write(StateView, String, OutputStream)}, with the epochs of the log that the snapshot replaces. */
+    public static long write(StateView view, String cluster, Epochs epochs, OutputStream out) throws IOException {
+        return write(new Origin(cluster, view.lastStamp()), epochs, view::drain, view.level(), true, out);
     }
 
     /**
@@ -111,19 +117,20 @@ public final class SnapshotCodec {
 
     /** Writes a snapshot in version 1 from any source. Does not close the stream. */
     public static void writeBackup(Origin origin, Source source, OutputStream out) throws IOException {
-        var unused = write(origin, source, FeatureLevel.INITIAL, false, out);
+        var unused = write(origin, Epochs.NONE, source, FeatureLevel.INITIAL, false, out);
     }
 
     private static long write(StateView view, String cluster, int version, boolean withPartitions, OutputStream out)
             throws IOException {
-        return write(new Origin(cluster, view.lastStamp()), view::drain, version, withPartitions, out);
+        return write(new Origin(cluster, view.lastStamp()), Epochs.NONE, view::drain, version, withPartitions, out);
     }
 
-    private static long write(Origin origin, Source source, int version, boolean withPartitions, OutputStream out)
+    private static long write(Origin origin, Epochs epochs, Source source, int version, boolean withPartitions, OutputStream out)
             throws IOException {
         MessageDigest digest = sha256();
         Writer writer = new Writer(new DigestOutputStream(out, digest), version, withPartitions);
         writer.header(origin.cluster(), origin.lastStamp());
+        writer.epochs(epochs);
         source.visit(writer);
         writer.end();
         out.write(digest.digest());
@@ -245,6 +252,18 @@ public final class SnapshotCodec {
             return true;
         } catch (CorruptDataException e) {
             return false;
+        }
+    }
+
+    /** Returns the epochs in a verified snapshot. If it has any, their record follows the header. */
+    public static Epochs readEpochs(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            Reader reader = new Reader(in, Files.size(file));
+            var unused = reader.origin();
+            ByteReader first = reader.record();
+            return EnumCodec.read(first, Tag.values(), "snapshot record") == Tag.EPOCHS
+                    ? Epochs.readFrom(first)
+                    : Epochs.NONE;
         }
     }
 
@@ -520,6 +539,14 @@ public final class SnapshotCodec {
             flush();
         }
 
+        void epochs(Epochs epochs) throws IOException {
+            if (!epochs.all().isEmpty()) {
+                begin(Tag.EPOCHS);
+                epochs.writeTo(content);
+                flush();
+            }
+        }
+
         void end() throws IOException {
             begin(Tag.END);
             flush();
@@ -612,6 +639,9 @@ public final class SnapshotCodec {
                     into.lockedPrefixes(CommandCodec.readLockId(record), CommandCodec.readSlots(record));
                 case VERSION_FLOOR ->
                     into.versionFloor(record.readLong(), record.readBytes(), record.readLong(), record.readVarLong());
+                case EPOCHS -> {
+                    var unused = Epochs.readFrom(record); // not part of the state; see readEpochs
+                }
                 case END -> {
                     record.expectEnd();
                     return false;

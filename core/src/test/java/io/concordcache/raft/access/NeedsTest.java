@@ -185,6 +185,7 @@ class NeedsTest {
         all.put(new Request.OpenStream(new Request.Backup(), true, null, 1), List.of("cluster"));
         all.put(new Request.StreamCredit(1), List.of());
         all.put(new Request.CancelStream(), List.of());
+        all.put(new Request.WatchHistory(), List.of());
         all.put(new Request.Starting(member), List.of("cluster"));
         all.put(new Request.ReplaceVoter("a"), List.of("cluster"));
         all.put(new Request.Snapshot("a"), List.of("cluster"));

@@ -8,6 +8,7 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.ShardCommand;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -41,6 +42,7 @@ class GoldenBytesTest {
             "snapshot-2-shards.hex",
             "snapshot-2-locks.hex",
             "snapshot-3-shards.hex",
+            "snapshot-4-epochs.hex",
             "snapshot-4-prefixes.hex",
             "snapshot-4-floors.hex");
 
@@ -153,7 +155,7 @@ class GoldenBytesTest {
     }
 
     private static List<byte[]> messagesOfAllReleases(String kind) throws IOException {
-        return Stream.of(messages(kind), messages(kind, "messages-0.3.0.txt"), messages(kind, "messages-0.4.0.txt"))
+        return Stream.of(messages(kind), messages(kind, "messages-0.3.0.txt"), messages(kind, "messages-0.4.0.txt"), messages(kind, "messages-0.5.0.txt"))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -286,6 +288,17 @@ class GoldenBytesTest {
         assertThat(read.state().shards().isSuspended()).isTrue();
         assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
         assertThat(SnapshotCodecTest.write(ShardSamples.suspendedMachine())).isEqualTo(bytes);
+    }
+
+    @Test
+    void aSnapshotWithEpochsRoundTrips(@TempDir Path directory) throws IOException {
+        byte[] bytes = snapshot("snapshot-4-epochs.hex");
+        Path file = Files.write(directory.resolve("snapshot.bin"), bytes);
+        Epochs epochs = SnapshotCodec.readEpochs(file);
+        assertThat(epochs.all()).containsExactly(new Epochs.Epoch(3, 4, 5));
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        SnapshotCodec.write(SnapshotCodec.read(file, CLUSTER).view(), CLUSTER, epochs, written);
+        assertThat(written.toByteArray()).isEqualTo(bytes);
     }
 
     @Test

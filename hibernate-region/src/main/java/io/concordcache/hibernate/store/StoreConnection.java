@@ -204,9 +204,9 @@ public final class StoreConnection implements AutoCloseable {
         generation.incrementAndGet();
     }
 
-    /** Returns a number that changes with each {@link #regionRecreated}. */
+    /** Returns a number that changes with each {@link #regionRecreated} and each rollback, which both lose locks. */
     public long generation() {
-        return generation.get();
+        return generation.get() + store.rollbacks();
     }
 
     public LockId newLockId() {

@@ -54,7 +54,7 @@ public final class NearCache<K, V> {
         }
 
         private Slot(Slot<V> before, long revision, Entry entry) {
-            super(revision, entry, before.value());
+            super(before, revision, entry);
             this.key = before.key;
             this.forms = before.forms;
             this.template = before.template;

@@ -296,6 +296,7 @@ final class MemberComponents {
         service = new MemberService(
                 traces,
                 monitor.guard(),
+                replica,
                 authorizer,
                 new AppendHandler(settings, replica, writer, leases.notifier(), authorizer, forwarding),
                 new StreamHandler(authorizer, changeStreams, consistency, reads, copy),

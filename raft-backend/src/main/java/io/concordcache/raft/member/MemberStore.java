@@ -39,6 +39,7 @@ import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreObserver;
 import io.concordcache.raft.store.Succession;
 import io.concordcache.raft.store.Tracing;
+import io.concordcache.raft.wire.Epochs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -416,6 +417,17 @@ public final class MemberStore implements CacheStore {
     @Override
     public Duration operationTimeout() {
         return settings.operationTimeout();
+    }
+
+    @Override
+    public long rollbacks() {
+        return supervisor.rollbacks().count();
+    }
+
+    @Override
+    public boolean checkLost(long cacheId, long rollbacksBefore, List<CacheInfo> remaining) {
+        return supervisor.rollbacks().hasUndone(cacheId, rollbacksBefore)
+                || (components().replica.level() < Epochs.LEVEL && CacheStore.super.checkLost(cacheId, rollbacksBefore, remaining));
     }
 
     @Override

@@ -8,6 +8,8 @@ import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.RollbackDetector;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +36,7 @@ final class MemberSupervisor implements AutoCloseable {
     private final Duration unlockTimeout;
     private final StoreRegistrations registrations;
 
+    private final RollbackDetector rollbacks = new RollbackDetector();
     private volatile MemberLifecycle latest;
 
     /** The incarnation that served last; null until the first does. Callers use it while the next one catches up. */
@@ -85,12 +88,33 @@ final class MemberSupervisor implements AutoCloseable {
             restartUntilServing();
         }
         MemberLifecycle started = latest;
+        MemberComponents before = serving;
+        if (before != null) {
+            detectRollback(historyOf(before), historyOf(started.components()));
+        }
         serving = started.components();
         var unused = started.ended().thenAccept(decision -> {
             Thread thread = StoreThreads.daemon("concord-rejoin").newThread(() -> replace(started, decision));
             rejoining = thread;
             thread.start();
         });
+    }
+
+    RollbackDetector rollbacks() {
+        return rollbacks;
+    }
+
+    private static Response.History historyOf(MemberComponents incarnation) {
+        return incarnation.replica.stateMachine().history(Objects.requireNonNull(incarnation.monitor).guard().clusterId());
+    }
+
+    private void detectRollback(Response.History before, Response.History now) {
+        if (before.clusterId().matches(now.clusterId())) {
+            var unused = rollbacks.observe(before.epochs(), before.index());
+            var unusedToo = rollbacks.observe(now.epochs(), now.index());
+        } else {
+            rollbacks.onNewCluster();
+        }
     }
 
     /** The timeout starts here, because the first incarnation may have taken long to load its data. */

@@ -53,7 +53,7 @@ final class SessionEntries implements AutoCloseable {
         }
     }
 
-    private record Opened(long cacheId, EntryReader reader, CacheStore.Subscription subscription)
+    private record Opened(long cacheId, long rollbacks, EntryReader reader, CacheStore.Subscription subscription)
             implements StoreCacheHandle.Resources {
         @Override
         public void close() {
@@ -116,12 +116,11 @@ final class SessionEntries implements AutoCloseable {
             }
             if (now != null) {
                 handle.discard(); // two subscriptions at once would deliver events twice
-                if (StoreCacheHandle.mayBeLost(now.cacheId, caches)) {
-                    store().onLogReset();
-                }
+                boolean isLost = store().checkLost(now.cacheId, now.rollbacks, caches);
                 LOG.warn(
-                        "The session cache '{}' was destroyed or lost. Its sessions have ended, unless a backup is restored",
-                        settings.cache());
+                        "The session cache '{}' was {}. Its sessions have ended, unless a backup is restored",
+                        settings.cache(),
+                        isLost ? "destroyed or lost" : "destroyed");
             }
             return id == 0 ? null : subscribe(id);
         });
@@ -129,7 +128,10 @@ final class SessionEntries implements AutoCloseable {
 
     private Opened subscribe(long id) {
         CacheStore.Subscription subscription = store().subscribe(id, listener);
-        Opened now = new Opened(id, store().reader(id, settings.near()), subscription);
+        Opened now = new Opened(id, store().rollbacks(), store().reader(id, settings.near()), subscription);
+        if (wasOpened) {
+            listener.missed();
+        }
         wasOpened = true;
         return now;
     }

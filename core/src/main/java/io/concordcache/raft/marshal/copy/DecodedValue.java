@@ -4,6 +4,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.ReadLevel;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,11 @@ public abstract class DecodedValue<V> {
     private final long revision;
     private final long version;
     private final long expiresAtMillis;
+
+    // A store that was rolled back may reuse a version. The identity of the bytes usually saves computing their checksum.
+    private final int checksum;
+    private final int bytesIdentity;
+
     private final @Nullable V value;
 
     /**
@@ -23,6 +29,17 @@ public abstract class DecodedValue<V> {
      * @param value null if it must not be shared
      */
     protected DecodedValue(long revision, Entry entry, @Nullable V value) {
+        this(revision, entry, value, checksum(entry));
+    }
+
+    /** Renews a value that {@link #isDecodedFrom} this entry. */
+    protected DecodedValue(DecodedValue<V> before, long revision, Entry entry) {
+        this(revision, entry, before.value, before.checksum);
+    }
+
+    private DecodedValue(long revision, Entry entry, @Nullable V value, int checksum) {
+        this.checksum = checksum;
+        this.bytesIdentity = bytesIdentity(entry);
         this.revision = revision;
         this.version = entry.version();
         this.expiresAtMillis = entry.expiresAtMillis();
@@ -44,7 +61,17 @@ public abstract class DecodedValue<V> {
 
     /** Returns whether this value was decoded from the entry. */
     public final boolean isDecodedFrom(Entry entry) {
-        return version == entry.version();
+        return version == entry.version() && (bytesIdentity == bytesIdentity(entry) || checksum == checksum(entry));
+    }
+
+    private static int bytesIdentity(Entry entry) {
+        return System.identityHashCode(entry.value().unwrap());
+    }
+
+    private static int checksum(Entry entry) {
+        CRC32C crc = new CRC32C();
+        crc.update(entry.value().unwrap());
+        return (int) crc.getValue();
     }
 
     /** Returns whether the store still holds the entry. Blocks like a read at this level. */

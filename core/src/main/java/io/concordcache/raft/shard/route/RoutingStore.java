@@ -488,6 +488,18 @@ public final class RoutingStore implements CacheStore, ShardHealth.Source {
         onLogReset();
     }
 
+    /** Only the home shard defines caches. The client of each other shard handles the rollbacks of its own log. */
+    @Override
+    public long rollbacks() {
+        return home.rollbacks();
+    }
+
+    @Override
+    public boolean checkLost(long cacheId, long rollbacksBefore, List<CacheInfo> remaining) {
+        return remaining.stream().noneMatch(info -> info.id() == cacheId) // the other shards may restore it
+                && home.checkLost(cacheId, rollbacksBefore, remaining);
+    }
+
     @Override
     public boolean canLoseCaches() {
         return home.canLoseCaches();

@@ -5,6 +5,7 @@ import io.concordcache.raft.member.admin.AdmissionFailure;
 import io.concordcache.raft.member.admin.AuditFormatter;
 import io.concordcache.raft.member.admin.MemberAdmin;
 import io.concordcache.raft.member.identity.ClusterIdGuard;
+import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.ReplyBuffers;
 import io.concordcache.raft.ratis.link.RpcService;
@@ -46,6 +47,7 @@ public final class MemberService implements RpcService.Handler {
 
     private final Traces traces;
     private final ClusterIdGuard guard;
+    private final Replica replica;
     private final RequestAuthorizer authorizer;
     private final AppendHandler appends;
     private final StreamHandler streams;
@@ -56,6 +58,7 @@ public final class MemberService implements RpcService.Handler {
     public MemberService(
             Traces traces,
             ClusterIdGuard guard,
+            Replica replica,
             RequestAuthorizer authorizer,
             AppendHandler appends,
             StreamHandler streams,
@@ -65,6 +68,7 @@ public final class MemberService implements RpcService.Handler {
         this.replyBuffers = replyBuffers;
         this.traces = traces;
         this.guard = guard;
+        this.replica = replica;
         this.authorizer = authorizer;
         this.appends = appends;
         this.streams = streams;
@@ -79,6 +83,11 @@ public final class MemberService implements RpcService.Handler {
             guard.recordProbe(from, envelope);
         }
         return guard.refusal(request, envelope);
+    }
+
+    @Override
+    public Response.History history() {
+        return replica.stateMachine().history(guard.clusterId());
     }
 
     @Override
@@ -104,6 +113,9 @@ public final class MemberService implements RpcService.Handler {
         }
         if (request instanceof Request.Forward forward) {
             return appends.forward(forward, caller);
+        }
+        if (request instanceof Request.WatchHistory) {
+            return CompletableFuture.completedFuture(new Response.Done());
         }
         Response response;
         try {

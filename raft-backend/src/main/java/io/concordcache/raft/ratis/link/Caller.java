@@ -18,6 +18,7 @@ public final class Caller {
 
     private final String address;
     private final ClientDetector detector = new ClientDetector();
+    private final HistoryPusher history = new HistoryPusher();
     private volatile CallerIdentity who;
     /** Whether it was recognized as a member; it remains one while it is connected. */
     private volatile boolean member;
@@ -70,6 +71,10 @@ public final class Caller {
     /** As {@link Link#relayTo}. */
     public void relayTo(Member target, Runnable onClose) throws IOException {
         Objects.requireNonNull(link).relayTo(target, onClose);
+    }
+
+    HistoryPusher history() {
+        return history;
     }
 
     void record(Request request) {

@@ -24,6 +24,7 @@ final class ClientDetector {
         } else if (!actsAsClient
                 && !(request instanceof Request.Status
                         || request instanceof Request.Relay
+                        || request instanceof Request.WatchHistory
                         || request instanceof Request.Shard)) {
             actsAsClient = true;
         }

@@ -42,6 +42,9 @@ public final class RpcService {
         @Nullable
         String refusal(Request request, @Nullable Envelope envelope, Caller caller);
 
+        /** Returns the identity of the log, up to every entry that a response may reflect. Must not block. */
+        Response.History history();
+
         /** Returns the buffers that bound unsent replies. */
         ReplyBuffers replyBuffers();
 
@@ -120,6 +123,7 @@ public final class RpcService {
                     || request instanceof Request.Append
                     || request instanceof Request.AppendAndRead
                     || request instanceof Request.Position
+                    || request instanceof Request.WatchHistory
                     || request instanceof Request.Progress
                     || request instanceof Request.InvalidationAck;
         }
@@ -138,9 +142,14 @@ public final class RpcService {
             if (response == null) {
                 return null;
             }
+            pushHistory();
             long bytes = ResponseCodec.sizeBound(response);
             Runnable reserved = bytes > buffers.maxReplyBytes() ? null : buffers.tryReserve(bytes);
             return reserved == null ? null : encode(response, reserved);
+        }
+
+        private void pushHistory() {
+            caller.history().beforeResponse(request, handler::history, caller::push);
         }
 
         /** Frees the response's buffer. Call it once, after the response has been written to the socket. */
@@ -170,6 +179,7 @@ public final class RpcService {
 
         /** Waits for room if the response has entries; only reads have them, and those are never {@link #isQuick}. */
         private ByteBuffer encode(Response response) {
+            pushHistory();
             long bytes = ResponseCodec.sizeBound(response);
             if (bytes == 0) {
                 ByteBuffer answer = ResponseCodec.encode(isOlderCaller ? response.legacyForm() : response);

@@ -29,7 +29,10 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearCachePool;
+import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.CommandCodec;
+import io.concordcache.raft.wire.Epochs;
+import io.concordcache.raft.wire.Response;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -284,6 +287,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         components().applier().exclusively(() -> {
+            snapshots.recorder().beforeRaftEntry(term, index, state());
             continuity.raftEntryApplied(term);
             super.notifyTermIndexUpdated(term, index);
             var unused = incoming.take(TermIndex.valueOf(term, index)); // evicts a former leader's entry
@@ -352,6 +356,13 @@ public final class RatisStateMachine extends BaseStateMachine {
     public long committedIndex() {
         ServerComponents now = components;
         return now == null ? -1 : now.log().getLastCommittedIndex();
+    }
+
+    /** Returns the epochs of every entry that a reader has seen. */
+    public Response.History history(ClusterId clusterId) {
+        long index = newestIndex(); // first: an epoch is recorded before its entries are visible
+        Epochs epochs = snapshots.recorder().epochs();
+        return new Response.History(clusterId, epochs, Math.max(index, epochs.lastFirstIndex()));
     }
 
     public LogContinuity continuity() {
@@ -489,6 +500,7 @@ public final class RatisStateMachine extends BaseStateMachine {
             TermIndex upTo = TermIndex.valueOf(proto);
             DecodedEntryCache.Written known = incoming.take(upTo);
             LogEntry entry = known == null ? decode(proto) : known.entry();
+            snapshots.recorder().beforeCommand(proto, state());
             newest = upTo.getIndex();
             Applied done = apply(entry, upTo.getIndex());
             continuity.commandApplied(upTo.getTerm());

@@ -10,6 +10,7 @@ import io.concordcache.raft.ratis.storage.SnapshotLoader;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.wire.Epochs;
 import io.concordcache.raft.wire.SnapshotCodec;
 import java.io.BufferedOutputStream;
 import java.io.File;
@@ -52,6 +53,7 @@ final class SnapshotTaker {
 
     private final SnapshotSchedule schedule;
     private final SnapshotThrottle throttle;
+    private final EpochRecorder recorder = new EpochRecorder();
 
     private record PendingBackup(Path file, CompletableFuture<Void> written) {}
 
@@ -89,6 +91,11 @@ final class SnapshotTaker {
         directory = opened;
     }
 
+    /** Returns the recorder whose epochs are saved and loaded with the snapshots. */
+    EpochRecorder recorder() {
+        return recorder;
+    }
+
     /** Returns the throttle that slows the applier while a snapshot is written. */
     LogApplier.Throttle throttle() {
         return throttle;
@@ -103,6 +110,7 @@ final class SnapshotTaker {
         }
         Path file = latest.getFile().getPath();
         CacheMachine machine = SnapshotLoader.load(file, settings.clusterName(), old);
+        recorder.restore(SnapshotCodec.readEpochs(file), latest.getTerm());
         lastIndex.set(latest.getIndex());
         schedule.completed(schedule.begin(), Files.size(file), SnapshotCodec.entryBytes(machine.state()));
         return machine;
@@ -182,7 +190,8 @@ final class SnapshotTaker {
         writing = true;
         StateView view = view(machine);
         long entryBytes = SnapshotCodec.entryBytes(machine.state());
-        writer.execute(() -> write(view, upTo, fileBytes -> schedule.completed(begun, fileBytes, entryBytes)));
+        Epochs epochs = recorder.epochs();
+        writer.execute(() -> write(view, epochs, upTo, fileBytes -> schedule.completed(begun, fileBytes, entryBytes)));
     }
 
     private StateView view(CacheMachine machine) {
@@ -191,7 +200,7 @@ final class SnapshotTaker {
         return view;
     }
 
-    private void write(StateView view, TermIndex upTo, LongConsumer completed) {
+    private void write(StateView view, Epochs epochs, TermIndex upTo, LongConsumer completed) {
         File file = storage.getSnapshotFile(upTo.getTerm(), upTo.getIndex());
         Path target = file.toPath();
         Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
@@ -199,7 +208,7 @@ final class SnapshotTaker {
             long size;
             try (view;
                     OutputStream out = open(temporary)) {
-                size = SnapshotCodec.write(view, settings.clusterName(), out);
+                size = SnapshotCodec.write(view, settings.clusterName(), epochs, out);
             } finally {
                 throttle.end();
             }

@@ -1,0 +1,148 @@
+package io.concordcache.jcache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.StoreHolder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.cache.Cache;
+import javax.cache.CacheManager;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A client whose server restarts on the same directory, an older one or an empty one. */
+class RollbackTest {
+    private final ConcordCachingProvider provider = new ConcordCachingProvider();
+
+    @TempDir
+    private Path root;
+
+    private String address;
+    private CacheManager server;
+    private CacheManager client;
+
+    @BeforeEach
+    void connect() throws IOException {
+        address = freeAddress();
+        server = start(address, "data");
+        client = provider.getCacheManager(URI.create("concord://" + address + "?operation-timeout=20s"), getClass().getClassLoader());
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+        provider.close();
+    }
+
+    private static String freeAddress() throws IOException {
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return "127.0.0.1:" + free.getLocalPort();
+        }
+    }
+
+    private CacheManager start(String listenAt, String directory) {
+        return provider.getCacheManager(
+                URI.create("concord:local?member=one&members=one=" + listenAt + "&durability=fsync&directory=" + root.resolve(directory)),
+                getClass().getClassLoader());
+    }
+
+    /** Changes the directory where the client cannot see it, as if the client were paused. */
+    private void restartAfter(String directory, Consumer<CacheManager> unseen) throws IOException {
+        server.close();
+        try (CacheManager hidden = start(freeAddress(), directory)) {
+            unseen.accept(hidden);
+        }
+        server = start(address, directory);
+    }
+
+    private void copyDirectory() throws IOException {
+        server.close();
+        Path data = root.resolve("data");
+        try (Stream<Path> files = Files.walk(data)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, root.resolve("older").resolve(data.relativize(file)));
+            }
+        }
+        server = start(address, "data");
+    }
+
+    @SuppressWarnings("unchecked") // a class literal has no type arguments
+    private static <V> ConcordCache<String, V> create(CacheManager manager, String name, Class<V> type) {
+        return manager.createCache(name, ConcordConfiguration.builder(String.class, type).build()).unwrap(ConcordCache.class);
+    }
+
+    private static CacheStore storeOf(CacheManager manager) {
+        return manager.unwrap(StoreHolder.class).store();
+    }
+
+    private static void countTo(int last, Cache<String, Integer> cache, String key) {
+        for (int i = 1; i <= last; i++) {
+            cache.put(key, i);
+        }
+    }
+
+    @Test
+    void anOrdinaryRestartResetsAndRecreatesNothing() throws IOException {
+        Cache<String, Integer> destroyed = create(client, "destroyed", Integer.class);
+        Cache<String, Integer> replaced = create(client, "replaced", Integer.class);
+        restartAfter("data", hidden -> {
+            hidden.destroyCache("destroyed");
+            hidden.destroyCache("replaced");
+            create(hidden, "replaced", String.class).put("a", "text");
+            storeOf(hidden).admin().snapshot("one");
+        });
+        assertThatThrownBy(() -> destroyed.put("a", 1)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> replaced.put("a", 1)).isInstanceOf(IllegalStateException.class);
+        assertThat((Object) server.getCache("destroyed")).isNull();
+        assertThat(server.getCache("replaced").get("a")).isEqualTo("text");
+        assertThat(storeOf(client).rollbacks()).isZero();
+    }
+
+    @Test
+    void sessionReadsContinueOnAShorterLog() throws IOException {
+        ConcordCache<String, Integer> kept = create(client, "kept", Integer.class);
+        kept.put("a", 0);
+        copyDirectory();
+        countTo(50, kept, "a");
+        server.close();
+        server = start(address, "older");
+        assertThat(kept.get("a", ReadLevel.SESSION)).isZero();
+        kept.put("a", 7);
+        assertThat(kept.get("a", ReadLevel.SESSION)).isEqualTo(7);
+        assertThat(storeOf(client).rollbacks()).isOne();
+    }
+
+    @Test
+    void onlyLostCachesAreRecreatedOnALogThatHasGrownPastTheOldOne() throws IOException {
+        Cache<String, Integer> destroyed = create(client, "destroyed", Integer.class);
+        Cache<String, Integer> kept = create(client, "kept", Integer.class);
+        copyDirectory();
+        Cache<String, Integer> lost = create(client, "lost", Integer.class);
+        Cache<String, Integer> replaced = create(client, "replaced", Integer.class);
+        kept.put("a", 1);
+        assertThat(kept.get("a")).isOne();
+        restartAfter("older", hidden -> {
+            hidden.destroyCache("destroyed");
+            create(hidden, "replaced", String.class).put("a", "text");
+            countTo(50, hidden.getCache("kept"), "a");
+            storeOf(hidden).admin().snapshot("one");
+        });
+        lost.put("a", 2);
+        assertThat(server.getCache("lost").get("a")).isEqualTo(2);
+        assertThat(kept.get("a")).isEqualTo(50);
+        assertThatThrownBy(() -> destroyed.put("a", 1)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> replaced.put("a", 1)).isInstanceOf(IllegalStateException.class);
+        assertThat(storeOf(client).rollbacks()).isOne();
+    }
+}
