@@ -108,6 +108,7 @@ final class ServerPool implements LinkHistory.Listener {
     private volatile CompletableFuture<?> directProbes = CompletableFuture.completedFuture(null);
 
     private volatile @Nullable Member leader;
+    private volatile Response.@Nullable ProbeResult lastProbe;
 
     /** When any member last responded to a probe, with or without a quorum. */
     private volatile long answeredAt = System.nanoTime() - REACHABLE_NANOS;
@@ -236,6 +237,7 @@ final class ServerPool implements LinkHistory.Listener {
         if (isOther && indirect && !hasAddress(named, asked)) {
             return; // on the client's network, the advertised address belongs to another cluster
         }
+        lastProbe = isOther ? null : here;
         answeredAt = now;
         long recoveries = id.isKnown() && clusterId.isKnown() ? id.epoch() - clusterId.epoch() : 0;
         boolean isDoubtful = isOther
@@ -531,6 +533,15 @@ final class ServerPool implements LinkHistory.Listener {
         }
     }
 
+    /** As {@link QuorumDiagnosis#of}; null unless a member has just responded to a probe. */
+    @Nullable
+    String missingQuorum() {
+        Response.ProbeResult here = lastProbe;
+        return here == null || System.nanoTime() - answeredAt > REACHABLE_NANOS
+                ? null
+                : QuorumDiagnosis.of(here, member -> !indirect && isUnreachable(member));
+    }
+
     /** Whether calls currently fail fast. */
     boolean isInOutage() {
         return breaker.outage() != null;
@@ -624,8 +635,9 @@ final class ServerPool implements LinkHistory.Listener {
             } catch (ExecutionException | TimeoutException e) {
                 Throwable cause = e.getCause() == null ? e : e.getCause();
                 refused = RefusedLinkException.isCauseOf(cause) ? refused + 1 : 0;
-                last = new StoreUnavailableException(
-                        "not done: " + asked + " does not respond (" + cause.getMessage() + ")", cause);
+                String noQuorum = refused == 0 ? missingQuorum() : null;
+                String why = noQuorum != null ? noQuorum : asked + " does not respond (" + cause.getMessage() + ")";
+                last = new StoreUnavailableException("not done: " + why, cause);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new StoreUnavailableException("not done: interrupted", e);

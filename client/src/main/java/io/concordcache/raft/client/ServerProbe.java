@@ -91,6 +91,10 @@ final class ServerProbe implements CircuitBreaker.Probe {
 
     @Override
     public String failure() {
+        String noQuorum = servers.missingQuorum();
+        if (noQuorum != null) {
+            return noQuorum;
+        }
         return servers.known().stream()
                 .map(member -> failures.getOrDefault(member, member + " does not respond"))
                 .collect(Collectors.joining("; "));

@@ -119,4 +119,17 @@ class OutageIT {
             }
         }
     }
+
+    @Test
+    void aClientThatStartsWithoutAQuorumSaysSo() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(3)) {
+            String leader = cluster.leader();
+            List<String> stopped = List.of(leader, leader.equals("m1") ? "m2" : "m1");
+            stopped.forEach(cluster::stop);
+
+            assertThatThrownBy(() -> client("concord", cluster.members(), Duration.ofMillis(1500), false))
+                    .hasMessageContaining("no quorum: ")
+                    .hasMessageNotContaining("does not respond");
+        }
+    }
 }
