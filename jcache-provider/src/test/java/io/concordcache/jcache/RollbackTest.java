@@ -3,6 +3,10 @@ package io.concordcache.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Partition;
+import io.concordcache.raft.core.ShardCommand;
+import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreHolder;
@@ -53,7 +57,7 @@ class RollbackTest {
 
     private CacheManager start(String listenAt, String directory) {
         return provider.getCacheManager(
-                URI.create("concord:local?member=one&members=one=" + listenAt + "&durability=fsync&directory=" + root.resolve(directory)),
+                URI.create("concord:local?member=one&members=one=" + address + "&listen=" + listenAt + "&durability=fsync&directory=" + root.resolve(directory)),
                 getClass().getClassLoader());
     }
 
@@ -121,6 +125,23 @@ class RollbackTest {
         kept.put("a", 7);
         assertThat(kept.get("a", ReadLevel.SESSION)).isEqualTo(7);
         assertThat(storeOf(client).rollbacks()).isOne();
+    }
+
+    @Test
+    void theClientFollowsAnEmptyServerWhoseClockWasCorrected() {
+        long anHourAhead = Stamp.next(Stamp.ZERO, System.currentTimeMillis() + 3_600_000);
+        // The leader advances its clock for this step, although the step itself is refused.
+        storeOf(server).execute(new Command.Sharding(new ShardCommand.Activate(1, Partition.idOf(1), 1, anHourAhead)));
+        Cache<String, Integer> first = create(client, "first", Integer.class);
+        Cache<String, Integer> second = create(client, "second", Integer.class);
+        assertThat(first.get("a")).isNull();
+        assertThat(storeOf(client).nowMillis()).isGreaterThan(System.currentTimeMillis() + 3_000_000);
+        server.close();
+        server = start(address, "empty");
+        first.put("a", 1);
+        second.put("a", 2);
+        assertThat(second).hasSize(1);
+        assertThat(storeOf(client).nowMillis()).isLessThan(System.currentTimeMillis() + 60_000);
     }
 
     @Test

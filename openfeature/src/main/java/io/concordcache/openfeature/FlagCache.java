@@ -23,6 +23,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
 import javax.cache.configuration.CacheEntryListenerConfiguration;
@@ -68,6 +69,9 @@ final class FlagCache implements AutoCloseable {
 
     private long watchedId;
 
+    /** The value of {@link CacheStore#rollbacks} to which the known timestamps belong. */
+    private final AtomicLong rollbacks = new AtomicLong();
+
     /** Confined to the worker thread. */
     private boolean reportedStale;
 
@@ -75,6 +79,7 @@ final class FlagCache implements AutoCloseable {
         this.manager = manager;
         this.store = manager.unwrap(StoreHolder.class).store();
         this.events = events;
+        rollbacks.set(store.rollbacks());
         worker.setKeepAliveTime(RETRY_MILLIS, TimeUnit.MILLISECONDS);
         worker.allowCoreThreadTimeOut(true);
         listener = new MutableCacheEntryListenerConfiguration<>(
@@ -249,6 +254,10 @@ final class FlagCache implements AutoCloseable {
     }
 
     private KnownFlags.State readVersioned(ConcordCache<String, Object> cache, String key) {
+        long now = store.rollbacks();
+        if (rollbacks.getAndAccumulate(now, Math::max) < now) {
+            known.forgetStamps();
+        }
         KnownFlags.State last = known.get(key);
         long absentSince = Math.max(store.lastStamp(), last == null ? 0 : last.stamp());
         KnownFlags.State state = cache.getVersioned(key)

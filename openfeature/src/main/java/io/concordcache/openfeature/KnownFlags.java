@@ -72,6 +72,13 @@ final class KnownFlags {
         clearedStamp = 0;
     }
 
+    /** Lets any state replace the known ones, because the store was rolled back to older timestamps. */
+    void forgetStamps() {
+        long cleared = clearedStamp;
+        states.replaceAll((key, state) -> new State(state.stamp < cleared ? null : state.stored, 0));
+        clearedStamp = 0;
+    }
+
     /** Includes the flags that were removed. */
     Set<String> names() {
         return Set.copyOf(states.keySet());

@@ -80,6 +80,7 @@ import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
 import io.concordcache.raft.wire.ClusterId;
+import io.concordcache.raft.wire.Epochs;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.io.IOException;
@@ -500,6 +501,9 @@ final class MemberComponents {
                 budgets.refresh(replica.members());
             }
             ticker.scheduleAt(state.nextDeadline());
+            if (cluster != null && state.level() >= Epochs.LEVEL && !replica.stateMachine().continuity().isKnown()) {
+                ticker.scheduleAt(0); // only a command tells this start from another on the same directory
+            }
         }
 
         @Override

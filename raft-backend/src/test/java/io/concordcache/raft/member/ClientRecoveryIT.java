@@ -65,6 +65,23 @@ class ClientRecoveryIT {
         }
     }
 
+    @Test
+    void aRollingRestartIsNoRollback() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(3);
+                ClientStore client = ClientStore.connect(
+                        ClientSettings.of(MemberSettings.DEFAULT_CLUSTER_NAME, cluster.members()))) {
+            long cache = create(client);
+            for (Member member : cluster.members()) {
+                client.admin().snapshot(member.id());
+                cluster.stop(member.id());
+                put(client, cache, "k", member.id());
+                cluster.startMember(member);
+                assertThat(get(client, cache, "k", ReadLevel.SESSION)).isEqualTo(member.id());
+            }
+            assertThat(client.rollbacks()).isZero();
+        }
+    }
+
     private static void awaitHit(EntryReader near, String value) {
         await().atMost(PATIENCE).until(() -> {
             long hits = near.copyHits();

@@ -133,7 +133,7 @@ final class RoutedReader implements EntryReader {
         return reader == null ? NO_REVISION : reader.revision(key);
     }
 
-    /** A client's revision is the entry's version, which is the same on every shard. */
+    /** A revision from the key's previous owner does not match, so the caller reads the entry again. */
     @Override
     public boolean isAt(Bytes key, long revision, long expiresAtMillis, ReadLevel level) {
         EntryReader reader = ofOwner(key);
