@@ -113,7 +113,7 @@ final class DefinitionTranslator {
     static boolean applyExpiry(ExpiryEvaluator expiry, CacheDefinition now) {
         if (ExpiryAttribute.isByRule(now)) {
             ExpiryRule rule = now.expiry();
-            boolean isFirst = !Amendment.isIn(now) && expiry.isStandard() && rule.equals(expiry.rule());
+            boolean isFirst = !Amendment.changesRule(now) && expiry.isStandard() && rule.equals(expiry.rule());
             expiry.overrideWith(isFirst ? null : rule);
             return true;
         }

@@ -43,15 +43,32 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
             if (ahead.isEmpty()) {
                 readAhead();
             } else {
-                next = read(ahead.remove());
+                Read read = takeUnexpired();
+                next = read == null ? null : read(read);
             }
         }
         return next != null;
     }
 
-    /** Returns null if the entry has expired or was written by another version of its class. */
+    /** Rereads the prefetched entries whose deadline has passed, because a write or read may have postponed it. Null if all are gone. */
+    private @Nullable Read takeUnexpired() {
+        long now = cache.client.nowMillis();
+        if (!ahead.element().entry().isExpiredAt(now)) {
+            return ahead.remove();
+        }
+        List<Bytes> due = ahead.stream()
+                .filter(read -> read.entry().isExpiredAt(now))
+                .map(Read::key)
+                .toList();
+        ahead.removeIf(read -> read.entry().isExpiredAt(now));
+        int unexpired = ahead.size();
+        fetch(due);
+        return ahead.size() > unexpired ? ahead.removeLast() : null;
+    }
+
+    /** Returns null if the entry was written by another version of its class. */
     private Cache.@Nullable Entry<K, V> read(Read read) {
-        K key = read.entry().isExpiredAt(cache.client.nowMillis()) ? null : cache.binding.findKey(read.key());
+        K key = cache.binding.findKey(read.key());
         V value = key == null ? null : cache.reads.accessed(read.key(), read.entry());
         return key == null || value == null ? null : new ConcordEntry<>(key, value);
     }

@@ -6,10 +6,16 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Role;
 import io.concordcache.raft.shard.route.RoutingStore;
+import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.cache.Cache;
+import javax.cache.configuration.FactoryBuilder.SingletonFactory;
 import javax.cache.expiry.AccessedExpiryPolicy;
 import javax.cache.expiry.TouchedExpiryPolicy;
 import org.junit.jupiter.api.Test;
@@ -103,6 +109,113 @@ class AccessExpiryTest extends RolesFixture {
         assertThat(ttl("put")).isLessThan(EXTENDED);
         assertThat(ttl("shortened")).isLessThan(FAR);
         assertThat(ttl("lengthened")).isGreaterThan(Duration.ofHours(1));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Role.class)
+    void aDeferredExtensionDoesNotSurviveARemoval(Role role) {
+        open(role);
+        for (Runnable removal : List.<Runnable>of(() -> there.remove("k"), there::clear)) {
+            there.put("k", 1, FAR);
+            assertThat(here.get("k")).isEqualTo(1);
+            removal.run();
+            there.put("k", 2, FAR.multipliedBy(2));
+            assertThat(here.remainingTtl("k").orElseThrow()).isLessThan(EXTENDED);
+        }
+        here.close();
+        assertThat(ttl("k")).isLessThan(EXTENDED);
+    }
+
+    /** Reads an entry, and exits without closing its cache. */
+    public static final class ExitingReader {
+        private ExitingReader() {}
+
+        public static void main(String[] arguments) {
+            Cache<String, Integer> cache = new ConcordCachingProvider()
+                    .getCacheManager(URI.create(arguments[0]), null)
+                    .getCache(arguments[1], String.class, Integer.class);
+            IntStream.range(0, 20).forEach(i -> cache.put("other", i)); // until it knows the feature level
+            System.exit(cache.get("k"));
+        }
+    }
+
+    @Test
+    void aDeferredExtensionIsSentAtExit() throws Exception {
+        open(Role.CLIENT);
+        there.put("k", 0, FAR);
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        ExitingReader.class.getName(),
+                        here.getCacheManager().getURI().toString().replace("=2s", "=20s"),
+                        here.getName())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try {
+            assertThat(process.waitFor(50, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.exitValue()).isZero();
+        } finally {
+            process.destroyForcibly();
+        }
+        assertThat(ttl("k")).isGreaterThan(EXTENDED);
+    }
+
+    private void assertWrittenTogether() {
+        assertThat(there.getVersioned("a").orElseThrow().version())
+                .isEqualTo(there.getVersioned("b").orElseThrow().version())
+                .isEqualTo(there.getVersioned("c").orElseThrow().version());
+    }
+
+    @ParameterizedTest
+    @EnumSource(Role.class)
+    void aCustomPolicyFollowsEntriesThatComeAndGoDuringPutAll(Role role) {
+        CustomExpiryPolicy policy = new CustomExpiryPolicy();
+        open(role, JCacheFixture.types().expiry(new SingletonFactory<>(policy)));
+        there.put("a", 0, FAR);
+        policy.beforeWrite.set(() -> {
+            there.remove("a");
+            there.put("b", 0, FAR);
+        });
+        here.putAll(Map.of("a", 1, "b", 1, "c", 1));
+        awaitExtended("a");
+        assertThat(ttl("b")).isLessThan(EXTENDED);
+        assertWrittenTogether();
+    }
+
+    private void openWritingThrough(Role role) {
+        open(
+                role,
+                JCacheFixture.types()
+                        .expiry(new SingletonFactory<>(new CustomExpiryPolicy()))
+                        .writeThrough(new SingletonFactory<>(database)));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Role.class)
+    void putAllIsAtomicIfAnEntryExpiresDuringItsWriter(Role role) {
+        openWritingThrough(role);
+        there.put("b", 0);
+        there.put("a", 0, Duration.ofMillis(300));
+        database.afterWrite.set(() -> await().until(() -> !there.containsKey("a")));
+        here.putAll(Map.of("a", 1, "b", 1, "c", 1));
+        awaitExtended("a");
+        assertWrittenTogether();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Role.class)
+    void aCustomPolicyExtendsALockedEntry(Role role) {
+        openWritingThrough(role);
+        there.put("k", 0, FAR);
+        database.afterWrite.set(() -> {
+            assertThat(here.get("k")).isZero();
+            here.close();
+        });
+        there.put("k", 1);
+        assertThat(ttl("k")).isGreaterThan(EXTENDED);
     }
 
     @Test

@@ -1,9 +1,15 @@
 package io.concordcache.raft.access;
 
+import io.concordcache.raft.core.Amendment;
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Needs;
+import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.Role;
+import io.concordcache.raft.store.ExpiryAttribute;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.wire.Request;
@@ -136,6 +142,21 @@ public record Grants(
         return new Check(who, UNKNOWN).roles(cacheName);
     }
 
+    /**
+     * Returns whether a read may cause this change of a TTL. A member cannot run a custom policy, and may know another amendment than the
+     * reader, so in those cases it accepts any extension. A reader never shortens a TTL by its own choice.
+     */
+    private static boolean isAccessExpiry(CacheInfo cache, Mutation change) {
+        CacheDefinition definition = cache.definition();
+        if (!ExpiryAttribute.isByRule(definition)) {
+            return change instanceof Mutation.Extend;
+        }
+        Expiry onAccess = definition.expiry().onAccess();
+        return !onAccess.equals(Expiry.UNCHANGED)
+                && (Amendment.isIn(definition) || Partition.isPartitionId(cache.id()))
+                && (change instanceof Mutation.Extend || change.equals(new Mutation.Touch(onAccess)));
+    }
+
     private final class Check implements Needs {
         private final CallerIdentity who;
         private final CacheLookup caches;
@@ -158,6 +179,13 @@ public record Grants(
                 }
                 throw refused(missing(role, cache.definition().name()));
             }
+        }
+
+        @Override
+        public void ttlChange(long cacheId, Mutation change) {
+            boolean mayWrite = known.computeIfAbsent(cacheId, this::roles).contains(Role.WRITE);
+            CacheInfo cache = mayWrite ? null : caches.cache(cacheId);
+            role(cache != null && isAccessExpiry(cache, change) ? Role.READ : Role.WRITE, cacheId);
         }
 
         private Set<Role> roles(long cacheId) {

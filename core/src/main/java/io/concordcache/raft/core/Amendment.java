@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>In the log an amendment is an empty cache whose attributes name the cache that it updates. A release that does not
  * know amendments therefore replicates it like any other cache, and all replicas stay equal.
  *
- * <p>Replicas keep evaluating {@link Expiry#BY_RULE} by the original definition, as older releases do. A writer to an
- * {@link #isIn amended} cache sends the TTL explicitly, see {@link #life}. Hibernate regions are the exception, see
+ * <p>Replicas keep evaluating {@link Expiry#BY_RULE} by the original definition, as older releases do. A writer to a
+ * cache with a {@link #changesRule changed rule} sends the TTL explicitly, see {@link #life}. Hibernate regions are the exception, see
  * {@link FeatureLevel#REGION_TTL}.
  *
  * @deprecated Internal to Concord; not for use by applications.
@@ -29,6 +29,7 @@ public final class Amendment {
     private static final String NUMBER = OWN + "number";
     private static final String BY = OWN + "by";
     private static final String IDS = OWN + "ids";
+    private static final String SAME_RULE = OWN + "same-rule";
     private static final String ASKED = OWN + "asked";
     private static final String ASKED_ATTRIBUTE = OWN + "asked.";
 
@@ -90,6 +91,9 @@ public final class Amendment {
         TreeMap<String, String> attributes = new TreeMap<>(newest.attributes());
         attributes.remove(CACHE);
         attributes.remove(CACHE_ID);
+        if (newest.expiry().equals(cache.definition().expiry())) {
+            attributes.put(SAME_RULE, "true");
+        }
         attributes.put(IDS, own.stream().map(info -> String.valueOf(info.id())).collect(Collectors.joining(" ")));
         return new CacheInfo(
                 cache.id(),
@@ -116,6 +120,11 @@ public final class Amendment {
     /** Returns whether an effective definition has been amended. */
     public static boolean isIn(CacheDefinition inForce) {
         return inForce.attributes().containsKey(NUMBER);
+    }
+
+    /** Returns whether an effective definition has another expiry rule than the original, which {@link Expiry#BY_RULE} refers to. */
+    public static boolean changesRule(CacheDefinition inForce) {
+        return isIn(inForce) && !inForce.attributes().containsKey(SAME_RULE);
     }
 
     /** Returns the author of the last change; null if the cache was never amended. */
@@ -209,7 +218,7 @@ public final class Amendment {
      * @param exists whether the put replaces an entry
      */
     public static Expiry life(CacheDefinition inForce, boolean exists) {
-        if (!isIn(inForce)) {
+        if (!changesRule(inForce)) {
             return Expiry.BY_RULE;
         }
         return exists ? inForce.expiry().onUpdate() : inForce.expiry().onCreation();

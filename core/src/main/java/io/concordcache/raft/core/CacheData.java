@@ -44,6 +44,9 @@ final class CacheData {
         /** Records the last write of a key that has no entry to carry the timestamp. */
         void recordAbsentWrite(Bytes key, long written);
 
+        /** See {@link WriteHistory#isRecordedAfter}. */
+        boolean isRecordedAfter(Bytes key, long stamp);
+
         /** Returns whether a key without an entry has certainly not been written after this timestamp. */
         boolean isUnwrittenSince(Bytes key, long stamp);
     }
@@ -128,6 +131,9 @@ final class CacheData {
         Bytes returned = before == null || write.returning() == Command.Returning.NOTHING ? null : before.value();
         if (!write.when().holds(before)
                 || isStale(key, write.when())
+                || (write.when() instanceof Condition.NotRemoved seen
+                        && seen.version() != beforeVersion
+                        && isRemovedSince(key, seen, stamp))
                 || (write.when() instanceof Condition.AbsentUnderLock && !holdsLock(key, write.lock(), stamp))) {
             return new Outcome(Outcome.Status.FAILED, beforeVersion, returned, beforeVersion);
         }
@@ -165,6 +171,12 @@ final class CacheData {
                 || (when instanceof Condition.AbsentUnderSoftLock locked
                         && isWrittenSince(key, locked.stamp(), owner.holdsOf(locked.own(), key)))
                 || (when instanceof Condition.UnwrittenSince unwritten && isWrittenSince(key, unwritten.stamp(), 0));
+    }
+
+    private boolean isRemovedSince(Bytes key, Condition.NotRemoved seen, long stamp) {
+        long seenAt = Math.max(seen.version(), Stamp.next(Stamp.ZERO, Stamp.millis(stamp) - seen.withinMillis()));
+        return owner.isRecordedAfter(key, seen.version() - 1) // eviction and expiry record the version
+                || (guard != null && !guard.isNewer(key, seenAt + 1));
     }
 
     private boolean isWrittenSince(Bytes key, long stamp, int ownHolds) {

@@ -350,6 +350,11 @@ public final class CacheState {
                     }
 
                     @Override
+                    public boolean isRecordedAfter(Bytes key, long stamp) {
+                        return history.isRecordedAfter(info.id(), key, stamp);
+                    }
+
+                    @Override
                     public boolean isUnwrittenSince(Bytes key, long stamp) {
                         return level >= FeatureLevel.GUARDED_LOADS && history.isUnwrittenSince(info.id(), key, stamp);
                     }

@@ -71,6 +71,9 @@ public sealed interface Command {
 
         @Override
         public int level() {
+            if (when instanceof Condition.NotRemoved || (then instanceof Mutation.Put put && put.hasTwoTtls())) {
+                return FeatureLevel.EXACT_EXPIRY;
+            }
             if (then instanceof Mutation.Extend) {
                 return FeatureLevel.DEFERRED_ACCESS;
             }
@@ -87,11 +90,16 @@ public sealed interface Command {
 
         @Override
         public void needs(Needs needs) {
-            boolean extendsLife =
-                    (then instanceof Mutation.Touch touch && touch.expiry().equals(Expiry.BY_RULE))
-                            || (then instanceof Mutation.Extend extend
-                                    && extend.expiry().equals(Expiry.BY_RULE));
-            needs.role(extendsLife ? Role.READ : Role.WRITE, cacheId); // readers extend the TTL on access
+            Expiry ttl = then instanceof Mutation.Touch touch
+                    ? touch.expiry()
+                    : then instanceof Mutation.Extend extend ? extend.expiry() : null;
+            if (ttl == null) {
+                needs.role(Role.WRITE, cacheId);
+            } else if (ttl.equals(Expiry.BY_RULE)) {
+                needs.role(Role.READ, cacheId); // readers extend the TTL on access
+            } else {
+                needs.ttlChange(cacheId, then);
+            }
             if (returning == Returning.VALUE_BEFORE) {
                 needs.role(Role.READ, cacheId);
             }
@@ -613,7 +621,7 @@ public sealed interface Command {
 
         @Override
         public int level() {
-            return FeatureLevel.ANNOTATION_LOCKS;
+            return writes.stream().mapToInt(Write::level).reduce(FeatureLevel.ANNOTATION_LOCKS, Math::max);
         }
 
         @Override

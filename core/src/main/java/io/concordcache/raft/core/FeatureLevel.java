@@ -37,6 +37,9 @@ public final class FeatureLevel {
     /** Adds {@link Command.VersionFloor}s with their snapshot records, and the row version of a {@link Command.PutFromLoad}. */
     public static final int VERSION_FLOORS = 4;
 
+    /** Adds {@link Condition.NotRemoved}, and a {@link Mutation.Put} with two TTLs. */
+    public static final int EXACT_EXPIRY = 4;
+
     /** The highest level that this release supports. */
     public static final int LATEST = PREFIX_LOCKS;
 

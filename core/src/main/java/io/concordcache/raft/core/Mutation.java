@@ -14,12 +14,25 @@ public sealed interface Mutation {
     /** Returns the kind of {@link Change} from {@code before} to {@code after}, which are not both null. */
     Change.Kind kind(@Nullable Entry before, @Nullable Entry after);
 
-    /** Stores a value. A TTL of zero expires the entry immediately. */
-    record Put(Bytes value, Expiry expiry) implements Mutation {
+    /**
+     * Stores a value. A TTL of zero expires the entry immediately.
+     *
+     * @param onCreation replaces {@code expiry} if the key has no entry; if they differ, needs {@link FeatureLevel#EXACT_EXPIRY}
+     */
+    record Put(Bytes value, Expiry expiry, Expiry onCreation) implements Mutation {
+        public Put(Bytes value, Expiry expiry) {
+            this(value, expiry, expiry);
+        }
+
+        public boolean hasTwoTtls() {
+            return !expiry.equals(onCreation);
+        }
+
         @Override
         public @Nullable Entry applyTo(@Nullable Entry current, ExpiryRule rule, long stamp) {
+            Expiry stated = current == null ? onCreation : expiry;
             Expiry effective =
-                    expiry.equals(Expiry.BY_RULE) ? (current == null ? rule.onCreation() : rule.onUpdate()) : expiry;
+                    stated.equals(Expiry.BY_RULE) ? (current == null ? rule.onCreation() : rule.onUpdate()) : stated;
             long now = Stamp.millis(stamp);
             long deadline = effective.deadline(now, current == null ? Expiry.NEVER : current.expiresAtMillis());
             return deadline <= now ? null : Entry.of(value, stamp, deadline);

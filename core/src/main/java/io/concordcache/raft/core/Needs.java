@@ -12,6 +12,11 @@ public interface Needs {
 
     void role(Role role, String cacheName);
 
+    /** Requires permission to state an entry's TTL. The read role may suffice if a read has this effect in that cache. */
+    default void ttlChange(long cacheId, Mutation change) {
+        role(Role.WRITE, cacheId);
+    }
+
     /** Requires any role on any cache. */
     void anyRole();
 

@@ -135,16 +135,18 @@ final class WriteHistory {
 
     /** Returns whether a key without an entry has certainly not been written after this timestamp. */
     boolean isUnwrittenSince(long cacheId, Bytes key, long stamp) {
-        if (stamp < floor) {
-            return false;
-        }
+        return stamp >= floor && !isRecordedAfter(cacheId, key, stamp);
+    }
+
+    /** Returns whether a retained record of the key has a later timestamp. */
+    boolean isRecordedAfter(long cacheId, Bytes key, long stamp) {
         int hash = hash(cacheId, key);
         for (Generation generation : generations) {
             if (generation.newest > stamp && generation.stamp(hash) > stamp) {
-                return false;
+                return true;
             }
         }
-        return true;
+        return false;
     }
 
     /** Returns a snapshot of the generations, oldest first, that another thread may read. */

@@ -153,7 +153,7 @@ public final class Definitions {
      * @throws StoreException if the store does not respond
      */
     public static Command.Write resolveExpiry(CacheStore store, CacheInfo cache, Command.Write write) {
-        if (!Amendment.isIn(cache.definition())
+        if (!Amendment.changesRule(cache.definition())
                 || !(write.then() instanceof Mutation.Put put)
                 || !put.expiry().equals(Expiry.BY_RULE)) {
             return write;

@@ -81,8 +81,9 @@ public final class CommandCodec {
     /** Returns an upper bound on the command's encoded size. */
     public static long sizeBound(Command command) {
         if (command instanceof Command.Write write) {
-            int lockId = write.when() instanceof Condition.AbsentUnderSoftLock ? 2 * Long.BYTES : 0;
-            return (long) OVERHEAD + lockId + write.key().length() + valueLength(write);
+            boolean hasLongCondition = write.when() instanceof Condition.AbsentUnderSoftLock
+                    || write.when() instanceof Condition.NotRemoved;
+            return (long) OVERHEAD + (hasLongCondition ? 2 * Long.BYTES : 0) + write.key().length() + valueLength(write);
         }
         if (command instanceof Command.Batch batch) {
             long size = OVERHEAD;
@@ -130,7 +131,9 @@ public final class CommandCodec {
         if (write.then() instanceof Mutation.Extend) {
             return 3 * Long.BYTES; // covers its age and deadline
         }
-        return write.then() instanceof Mutation.Put put ? put.value().length() : 0;
+        return write.then() instanceof Mutation.Put put
+                ? put.value().length() + (put.hasTwoTtls() ? 2 * Long.BYTES : 0)
+                : 0;
     }
 
     static void writeRequest(ByteWriter out, LogEntry entry) {
@@ -301,7 +304,8 @@ public final class CommandCodec {
         ABSENT_SINCE,
         UNWRITTEN_SINCE,
         ABSENT_UNDER_LOCK,
-        ABSENT_UNDER_SOFT_LOCK
+        ABSENT_UNDER_SOFT_LOCK,
+        NOT_REMOVED
     }
 
     private enum MutationTag {
@@ -309,7 +313,8 @@ public final class CommandCodec {
         REMOVE,
         EVICT,
         TOUCH,
-        EXTEND
+        EXTEND,
+        PUT_WITH_TWO_TTLS
     }
 
     static void writeCommand(ByteWriter out, Command command) {
@@ -650,6 +655,10 @@ public final class CommandCodec {
             EnumCodec.write(out, ConditionTag.ABSENT_UNDER_SOFT_LOCK);
             out.writeLong(locked.stamp());
             writeLockId(out, locked.own());
+        } else if (condition instanceof Condition.NotRemoved seen) {
+            EnumCodec.write(out, ConditionTag.NOT_REMOVED);
+            out.writeLong(seen.version());
+            out.writeVarLong(seen.withinMillis());
         } else if (condition instanceof Condition.AbsentUnderLock) {
             EnumCodec.write(out, ConditionTag.ABSENT_UNDER_LOCK);
         } else {
@@ -666,15 +675,19 @@ public final class CommandCodec {
             case UNWRITTEN_SINCE -> new Condition.UnwrittenSince(in.readLong());
             case ABSENT_UNDER_LOCK -> new Condition.AbsentUnderLock();
             case ABSENT_UNDER_SOFT_LOCK -> new Condition.AbsentUnderSoftLock(in.readLong(), readLockId(in));
+            case NOT_REMOVED -> new Condition.NotRemoved(in.readLong(), in.readVarLong());
             case VERSION_IS -> new Condition.VersionIs(in.readLong());
         };
     }
 
     private static void writeMutation(ByteWriter out, Mutation mutation) {
         if (mutation instanceof Mutation.Put put) {
-            EnumCodec.write(out, MutationTag.PUT);
+            EnumCodec.write(out, put.hasTwoTtls() ? MutationTag.PUT_WITH_TWO_TTLS : MutationTag.PUT);
             out.writeBytes(put.value());
             writeExpiry(out, put.expiry());
+            if (put.hasTwoTtls()) {
+                writeExpiry(out, put.onCreation());
+            }
         } else if (mutation instanceof Mutation.Remove) {
             EnumCodec.write(out, MutationTag.REMOVE);
         } else if (mutation instanceof Mutation.Evict) {
@@ -692,9 +705,19 @@ public final class CommandCodec {
         }
     }
 
+    /** Equal TTLs would let this tag pass the check of the feature level. */
+    private static Mutation readPutWithTwoTtls(ByteReader in) {
+        Mutation.Put put = new Mutation.Put(in.readBytes(), readExpiry(in), readExpiry(in));
+        if (!put.hasTwoTtls()) {
+            throw new CorruptDataException("the two TTLs of a put are equal");
+        }
+        return put;
+    }
+
     private static Mutation readMutation(ByteReader in) {
         return switch (EnumCodec.read(in, MUTATIONS, "mutation")) {
             case PUT -> new Mutation.Put(in.readBytes(), readExpiry(in));
+            case PUT_WITH_TWO_TTLS -> readPutWithTwoTtls(in);
             case REMOVE -> Mutation.REMOVE;
             case EVICT -> Mutation.EVICT;
             case TOUCH -> new Mutation.Touch(readExpiry(in));

@@ -37,6 +37,11 @@ class RevisionsTest {
                     public void recordAbsentWrite(Bytes key, long written) {}
 
                     @Override
+                    public boolean isRecordedAfter(Bytes key, long stamp) {
+                        return false;
+                    }
+
+                    @Override
                     public boolean isUnwrittenSince(Bytes key, long stamp) {
                         return false;
                     }

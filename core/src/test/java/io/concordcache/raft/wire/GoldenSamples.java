@@ -99,7 +99,11 @@ final class GoldenSamples {
                     List.of(new Command.Fill(new Slot(CACHE, KEY), VALUE)),
                     List.of(new Slot(CACHE + 1, VALUE)),
                     List.of(new Command.VersionFloor(new Slot(CACHE, KEY), -2, 60_000)))),
-            entry(new Command.PutFromLoad(new Slot(CACHE, KEY), 5, VALUE, 6)));
+            entry(new Command.PutFromLoad(new Slot(CACHE, KEY), 5, VALUE, 6)),
+            entry(new Command.Write(
+                    CACHE, KEY, new Condition.NotRemoved(5, 6), new Mutation.Extend(Expiry.BY_RULE, 1, 7))),
+            entry(new Command.Write(
+                    CACHE, KEY, Condition.ANY, new Mutation.Put(VALUE, Expiry.UNCHANGED, Expiry.after(6)))));
 
     private GoldenSamples() {}
 

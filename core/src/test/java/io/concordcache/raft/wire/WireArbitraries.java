@@ -50,6 +50,9 @@ final class WireArbitraries {
                 Arbitraries.longs()
                         .map(stamp -> new Condition.AbsentUnderSoftLock(stamp, new LockId(~stamp, Long.MAX_VALUE))));
         all.put(Condition.AbsentUnderLock.class, Arbitraries.just(new Condition.AbsentUnderLock()));
+        all.put(
+                Condition.NotRemoved.class,
+                Arbitraries.longs().map(version -> new Condition.NotRemoved(version, version >>> 1)));
         all.put(Condition.UnwrittenSince.class, Arbitraries.longs().map(Condition.UnwrittenSince::new));
         all.put(Condition.VersionIs.class, Arbitraries.longs().map(Condition.VersionIs::new));
         return all;

@@ -7,10 +7,12 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.log.Causes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +41,14 @@ public final class AccessExpiry {
     private final CacheClient client;
     private final ExpiryEvaluator expiry;
     private final ExtensionBatcher batcher;
+    private final Executor executor;
+    private final AtomicBoolean isHooked = new AtomicBoolean();
+
+    /** The TTL that this client was last forbidden to set. It may still extend by it. */
+    private volatile @Nullable Expiry forbiddenTtl;
+
+    /** Set once nothing delivers extensions later, so that each read awaits its own. */
+    private volatile boolean isFinished;
 
     /** In-flight touches, so that concurrent reads share one message. */
     private final Map<Bytes, Touching> touching = new ConcurrentHashMap<>();
@@ -46,6 +57,7 @@ public final class AccessExpiry {
     public AccessExpiry(CacheClient client, ExpiryEvaluator expiry, Executor executor) {
         this.client = client;
         this.expiry = expiry;
+        this.executor = executor;
         this.batcher = new ExtensionBatcher(client, expiry, executor, System::nanoTime);
         if (expiry.expiresOnAccess() && expiry.currentRule() != null) {
             batcher.checkLevel();
@@ -67,13 +79,17 @@ public final class AccessExpiry {
             shorten(key, version, ttl);
             return;
         }
-        boolean isNear = leftMillis < Math.min(NEAR_MILLIS, ttl.millis() / 2);
+        if (!isHooked.get() && isHooked.compareAndSet(false, true) && !ExitHook.add(this)) {
+            isFinished = true;
+        }
+        boolean isNear = isFinished || leftMillis < Math.min(NEAR_MILLIS, ttl.millis() / 2);
         // An eternal deadline may stand for an unknown one.
         boolean isDeferred = deadlineMillis != Expiry.NEVER && batcher.offer(key, version, deadlineMillis);
         if (isNear || !isDeferred) {
             Touching touch = new Touching(new CountDownLatch(1), System.nanoTime() + (isNear ? MAX_WAIT_NANOS : 0));
             if (touching.putIfAbsent(key, touch) == null) {
                 var unused = send(key, version, ttl).whenComplete((outcomes, failure) -> {
+                    batcher.reportIfRefused(failure);
                     touching.remove(key);
                     touch.done.countDown();
                 });
@@ -90,19 +106,59 @@ public final class AccessExpiry {
         try {
             var unused = client.write(touch(key, version, sent));
         } catch (CacheRejectedException e) {
-            if (!expiry.fallBackToRule(sent, e.getCause())) {
+            if (!expiry.fallBackToRule(sent, e.getCause()) || expiry.isEvaluatedLocally()) {
                 throw e;
             }
+            batcher.reportIfRefused(e.getCause());
             shorten(key, version, ttl);
         }
     }
 
     private CompletableFuture<List<Outcome>> send(Bytes key, long version, Expiry ttl) {
+        if (ttl.equals(forbiddenTtl)) {
+            return extend(key, version, ttl);
+        }
         Expiry sent = expiry.toSend(ttl);
-        return client.send(touch(key, version, sent))
-                .exceptionallyCompose(failure -> expiry.fallBackToRule(sent, Causes.of(failure))
-                        ? send(key, version, ttl)
-                        : CompletableFuture.failedFuture(failure));
+        CompletableFuture<List<Outcome>> touched = client.send(touch(key, version, sent));
+        return touched.handle((outcomes, failure) -> {
+                    boolean isRefused = failure == null
+                            ? outcomes.get(0).status() == Outcome.Status.LOCKED
+                            : ExpiryEvaluator.isForbidden(Causes.of(failure));
+                    if (!isRefused) {
+                        return touched;
+                    }
+                    return CompletableFuture.supplyAsync(() -> client.supports(FeatureLevel.DEFERRED_ACCESS), executor)
+                            .thenCompose(canExtend -> {
+                                if (canExtend) {
+                                    forbiddenTtl = failure == null ? null : ttl;
+                                    return extend(key, version, ttl);
+                                }
+                                return failure != null && fallBackToRule(sent, failure) && !expiry.isEvaluatedLocally()
+                                        ? send(key, version, ttl)
+                                        : touched;
+                            });
+                })
+                .thenCompose(result -> result);
+    }
+
+    /** Unlike a touch, an extension ignores key locks, and needs only the read role. */
+    private CompletableFuture<List<Outcome>> extend(Bytes key, long version, Expiry ttl) {
+        Expiry sent = expiry.toExtendBy(ttl);
+        Mutation extend = new Mutation.Extend(sent, 0, 0);
+        return client.send(new Command.Write(client.cacheId(), key, new Condition.VersionIs(version), extend))
+                .exceptionallyCompose(failure -> {
+                    if (!ExpiryEvaluator.isForbidden(Causes.of(failure))) {
+                        forbiddenTtl = null; // the store may be another one now, at a lower level
+                    }
+                    return fallBackToRule(sent, failure)
+                            ? extend(key, version, ttl)
+                            : CompletableFuture.failedFuture(failure);
+                });
+    }
+
+    private boolean fallBackToRule(Expiry sent, Throwable failure) {
+        batcher.reportIfRefused(failure);
+        return expiry.fallBackToRule(sent, Causes.of(failure));
     }
 
     /** Waits for the extension of a key whose deadline was near. */
@@ -130,20 +186,42 @@ public final class AccessExpiry {
     @Nullable
     Entry peek(Bytes key) {
         ExpiryRule rule = expiry.currentRule();
-        if (rule == null || !expiry.expiresOnAccess()) {
+        if (!expiry.expiresOnAccess()) {
             return client.get(key, null);
         }
         Command.Write deferred = batcher.pending(key);
         Entry entry = client.getFromReplica(key);
-        return deferred != null && deferred.when().holds(entry)
+        if (deferred != null
+                && entry != null
+                && deferred.when() instanceof Condition.NotRemoved seen
+                && seen.version() != entry.version()) { // only the store knows whether the condition holds
+            await(completionOf(client.send(deferred)), MAX_WAIT_NANOS);
+            return client.getFromReplica(key);
+        }
+        return rule != null && deferred != null && deferred.when().holds(entry)
                 ? deferred.then().applyTo(entry, rule, Stamp.next(Stamp.ZERO, client.nowMillis()))
                 : entry;
     }
 
+    private static CountDownLatch completionOf(CompletableFuture<?> future) {
+        CountDownLatch done = new CountDownLatch(1);
+        var unused = future.whenComplete((result, failure) -> done.countDown());
+        return done;
+    }
+
+    /** Sends the deferred extensions. The result waits for them and for those in flight, up to the operation timeout from now. */
+    Runnable finish() {
+        isFinished = true;
+        long deadline = System.nanoTime() + client.store().operationTimeout().toNanos();
+        List<CountDownLatch> pending = new ArrayList<>(List.of(completionOf(batcher.close())));
+        touching.values().forEach(touch -> pending.add(touch.done));
+        return () -> pending.forEach(done -> await(done, deadline - System.nanoTime()));
+    }
+
     /** Sends the deferred extensions, and waits for them up to the operation timeout. */
     public void close() {
-        CountDownLatch done = new CountDownLatch(1);
-        var unused = batcher.close().whenComplete((none, failure) -> done.countDown());
-        await(done, client.store().operationTimeout().toNanos());
+        isHooked.set(true);
+        finish().run();
+        ExitHook.remove(this);
     }
 }

@@ -62,6 +62,10 @@ public final class CacheClient {
     /** The keys of one command while a cache is emptied. */
     private static final int SWEEP_CHUNK = 1_000;
 
+    private static final long LEVEL_RECHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private record KnownLevel(int level, long readAtNanos) {}
+
     private final CacheStore store;
     private final long cacheId;
     private final String cacheName;
@@ -70,6 +74,7 @@ public final class CacheClient {
     private final Runnable gone;
     private final LoadCounters loads = new LoadCounters();
     private volatile @Nullable LegacyKeyResolver names;
+    private volatile @Nullable KnownLevel knownLevel;
 
     /**
      * Creates a client.
@@ -107,6 +112,16 @@ public final class CacheClient {
 
     public LoadCounters loads() {
         return loads;
+    }
+
+    /** Returns whether the store had this feature level within the last seconds. May block. */
+    boolean supports(int featureLevel) {
+        KnownLevel known = knownLevel;
+        if (known == null || System.nanoTime() - known.readAtNanos > LEVEL_RECHECK_NANOS) {
+            known = new KnownLevel(call(() -> store.featureLevel(cacheId)), System.nanoTime());
+            knownLevel = known;
+        }
+        return known.level >= featureLevel;
     }
 
     /** See {@link CacheStore#loadStamp}. */
@@ -238,6 +253,9 @@ public final class CacheClient {
     private RuntimeException translate(StoreException failure) {
         if (StoreCacheHandle.isMissing(failure)) {
             gone.run();
+        }
+        if (failure instanceof RequestRejectedException) {
+            knownLevel = null; // the store may be another one now
         }
         return ExceptionTranslator.translate(failure, cacheName);
     }

@@ -82,6 +82,7 @@ public final class ExpiryEvaluator {
     /** Overrides the policy with this rule; null restores the policy. */
     public void overrideWith(@Nullable ExpiryRule now) {
         amended = now;
+        isReadOnly = false;
     }
 
     /**
@@ -180,15 +181,23 @@ public final class ExpiryEvaluator {
         return isEvaluatedLocally() || (amended != null && !isReadOnly) ? access : Expiry.BY_RULE;
     }
 
-    /** Returns whether to repeat a failed access with the replicas' rule, because this client may not state an amended TTL. */
+    /** Like {@link #toSend}, for an extension. That shortens no TTL, so the replicas' rule is always better than a refusal. */
+    Expiry toExtendBy(Expiry access) {
+        return amended != null && isReadOnly ? Expiry.BY_RULE : toSend(access);
+    }
+
+    static boolean isForbidden(@Nullable Throwable failure) {
+        return failure instanceof RequestRejectedException rejected
+                && rejected.reason() == RequestRejectedException.Reason.FORBIDDEN;
+    }
+
+    /** Returns whether an access failed because this client may not state an amended TTL; later ones then use the replicas' rule. */
     boolean fallBackToRule(Expiry sent, @Nullable Throwable failure) {
-        if (sent.equals(Expiry.BY_RULE)
-                || !(failure instanceof RequestRejectedException rejected)
-                || rejected.reason() != RequestRejectedException.Reason.FORBIDDEN) {
+        if (amended == null || sent.equals(Expiry.BY_RULE) || !isForbidden(failure)) {
             return false;
         }
         isReadOnly = true;
-        return !isEvaluatedLocally();
+        return true;
     }
 
     Expiry forAccess() {

@@ -1,5 +1,6 @@
 package io.concordcache.jcache.operation;
 
+import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
@@ -8,7 +9,9 @@ import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.log.Causes;
+import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.RequestRejectedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -67,7 +70,9 @@ final class ExtensionBatcher {
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final AtomicBoolean isDraining = new AtomicBoolean();
     private final AtomicLong nextCheckMillis = new AtomicLong(Long.MIN_VALUE);
-    private volatile boolean isSupported;
+    private final RateLimitedLogger refusals =
+            new RateLimitedLogger(Log.of(AccessExpiry.class), 1, Duration.ofMinutes(1));
+    private volatile int level = FeatureLevel.INITIAL;
     private volatile boolean isClosed;
 
     ExtensionBatcher(CacheClient client, ExpiryEvaluator expiry, Executor executor, LongSupplier nanoTime) {
@@ -101,9 +106,7 @@ final class ExtensionBatcher {
         long now = millis();
         long due = nextCheckMillis.get();
         if (now >= due && nextCheckMillis.compareAndSet(due, now + RECHECK_MILLIS)) {
-            runAfter(
-                    0,
-                    () -> isSupported = client.store().featureLevel(client.cacheId()) >= FeatureLevel.DEFERRED_ACCESS);
+            runAfter(0, () -> level = client.store().featureLevel(client.cacheId()));
         }
     }
 
@@ -113,8 +116,10 @@ final class ExtensionBatcher {
         if (rule == null || isClosed) {
             return false;
         }
-        if (!isSupported) {
+        if (level < FeatureLevel.EXACT_EXPIRY) {
             checkLevel();
+        }
+        if (level < FeatureLevel.DEFERRED_ACCESS) {
             return false;
         }
         long now = millis() + 1; // rounded up, so that no entry expires early
@@ -164,12 +169,15 @@ final class ExtensionBatcher {
     }
 
     private Command.Write write(Bytes key, Read read) {
-        // An update that keeps the deadline must inherit the extension too.
-        Condition when = read.rule.onUpdate().equals(Expiry.UNCHANGED)
-                ? Condition.PRESENT
-                : new Condition.VersionIs(read.version);
         long age = Math.max(0, millis() - read.atMillis);
-        Mutation extend = new Mutation.Extend(expiry.toSend(read.rule.onAccess()), age, read.deadlineMillis);
+        Condition when = new Condition.VersionIs(read.version);
+        if (read.rule.onUpdate().equals(Expiry.UNCHANGED)) { // such an update inherits the extension
+            when = level < FeatureLevel.EXACT_EXPIRY
+                    ? Condition.PRESENT
+                    : new Condition.NotRemoved(
+                            read.version, age + client.store().operationTimeout().toMillis());
+        }
+        Mutation extend = new Mutation.Extend(expiry.toExtendBy(read.rule.onAccess()), age, read.deadlineMillis);
         return new Command.Write(client.cacheId(), key, when, extend);
     }
 
@@ -191,7 +199,7 @@ final class ExtensionBatcher {
         for (Map.Entry<Bytes, Read> each : reads.entrySet()) {
             Bytes key = each.getKey();
             Read read = each.getValue();
-            if (!isSupported || now - read.atMillis >= read.rule.onAccess().millis()) {
+            if (level < FeatureLevel.DEFERRED_ACCESS || now - read.atMillis >= read.rule.onAccess().millis()) {
                 remove(key, read);
             } else if (!read.isInFlight || isClosed) {
                 if (!batch.isEmpty() && size + sizeOf(key) > MAX_BATCH_BYTES) {
@@ -212,21 +220,34 @@ final class ExtensionBatcher {
 
     private CompletableFuture<?> send(Map<Bytes, Read> batch) {
         Expiry ttl = batch.values().iterator().next().rule.onAccess();
-        Expiry sent = expiry.toSend(ttl);
+        Expiry sent = expiry.toExtendBy(ttl);
         List<Command.Write> writes = new ArrayList<>(batch.size());
         batch.forEach((key, read) -> writes.add(write(key, read)));
         return client.send(new Command.Batch(client.cacheId(), writes)).whenComplete((outcomes, failure) -> {
+            reportIfRefused(failure);
             if (failure == null) {
                 batch.forEach(this::remove);
             } else if (Causes.of(failure) instanceof RequestRejectedException rejected
                     && !expiry.fallBackToRule(sent, rejected)) {
-                isSupported = false; // the store may be another one now, at a lower level
+                level = FeatureLevel.INITIAL; // the store may be another one now, at a lower level
                 batch.forEach(this::remove);
             } else {
                 batch.values().forEach(read -> read.isInFlight = false);
                 flushAfter(delayMillis(ttl));
             }
         });
+    }
+
+    /** Warns of a refused extension, which does not fail the read that caused it. */
+    void reportIfRefused(@Nullable Throwable failure) {
+        if (failure != null
+                && Causes.of(failure) instanceof RequestRejectedException rejected
+                && rejected.reason() != RequestRejectedException.Reason.NO_SUCH_CACHE) {
+            refusals.warn(
+                    "entries of cache '{}' may expire while they are read, because the store refused their access expiry: {}",
+                    client.cacheName(),
+                    rejected.getMessage());
+        }
     }
 
     /** Sends all pending extensions a last time. */

@@ -358,22 +358,17 @@ public final class LoadPath<K, V> {
      * @throws CacheRejectedException if the store is full; the entries that they would have replaced are removed
      */
     public int replace(Map<Bytes, Bytes> values, long stamp) {
-        List<Bytes> keys = List.copyOf(values.keySet());
-        List<@Nullable Entry> there = expiry.isEvaluatedLocally() && !keys.isEmpty() ? client.getAll(keys) : null;
         Condition when = stamp == Stamp.ZERO ? Condition.ANY : new Condition.UnwrittenSince(stamp);
-        List<Command.Write> writes = new ArrayList<>();
-        for (int i = 0; i < keys.size(); i++) {
-            Expiry ttl =
-                    there == null ? expiry.forAny() : there.get(i) == null ? expiry.forCreation() : expiry.forUpdate();
-            Mutation put = new Mutation.Put(Objects.requireNonNull(values.get(keys.get(i))), ttl);
-            writes.add(new Command.Write(client.cacheId(), keys.get(i), when, put));
-        }
-        // Waits for locks, unlike a load: skipping a locked key would leave its old entry in place.
+        List<Outcome> outcomes = new PolicyPuts(client, expiry).putAll(values, when, this::writeOrRemove);
+        int stored = (int) outcomes.stream().filter(Outcome::held).count();
+        client.loads().refused.add(outcomes.size() - stored);
+        return stored;
+    }
+
+    /** Waits for locks, unlike a load: skipping a locked key would leave its old entry in place. */
+    private List<Outcome> writeOrRemove(List<Command.Write> writes) {
         try {
-            int stored =
-                    (int) client.writeAll(writes).stream().filter(Outcome::held).count();
-            client.loads().refused.add(writes.size() - stored);
-            return stored;
+            return client.writeAll(writes);
         } catch (CacheRejectedException e) {
             if (CacheRejectedException.isStoreFull(e)) {
                 var unused = client.writeAll(withMutation(writes, Mutation.REMOVE));

@@ -20,7 +20,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +46,7 @@ public final class WritePath<K, V> {
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final OptimisticUpdater updater;
     private final WriteThrough writeThrough;
+    private final PolicyPuts puts;
     private final KeyLocks locks;
     private final ReadPath<K, V> reads;
 
@@ -63,6 +63,7 @@ public final class WritePath<K, V> {
         this.loaderAndWriter = loaderAndWriter;
         this.updater = new OptimisticUpdater(client, locks, reads.clusterLocks());
         this.writeThrough = new WriteThrough(client, expiry);
+        this.puts = new PolicyPuts(client, expiry);
         this.locks = locks;
         this.reads = reads;
     }
@@ -141,9 +142,9 @@ public final class WritePath<K, V> {
                 return put(seen, stored, ttl);
             });
         }
-        if (ttl != null || !expiry.isEvaluatedLocally()) {
-            Expiry expires = ttl == null ? expiry.forAny() : ttl;
-            return write(bytes, Condition.ANY, new Mutation.Put(stored, expires), returning);
+        Mutation put = ttl == null ? puts.withoutRead(stored) : new Mutation.Put(stored, ttl);
+        if (put != null) {
+            return write(bytes, Condition.ANY, put, returning);
         }
         return optimistically(bytes, seen -> put(seen, stored, null));
     }
@@ -157,8 +158,8 @@ public final class WritePath<K, V> {
     public WriteResult putIfAbsent(K key, V value) {
         Bytes bytes = binding.key(key);
         Bytes stored = binding.value(value);
-        if (!loaderAndWriter.writesThrough() && !expiry.isEvaluatedLocally()) {
-            Mutation put = new Mutation.Put(stored, expiry.forAny());
+        if (!loaderAndWriter.writesThrough() && expiry.currentRule() != null) {
+            Mutation put = new Mutation.Put(stored, expiry.forCreation());
             WriteResult written = write(bytes, Condition.ABSENT, put, Returning.NOTHING);
             return !written.applied() && reads.evictIfOtherVersion(bytes)
                     ? write(bytes, Condition.ABSENT, put, Returning.NOTHING)
@@ -181,8 +182,8 @@ public final class WritePath<K, V> {
     public WriteResult replace(K key, V value, Returning returning) {
         Bytes bytes = binding.key(key);
         Bytes stored = binding.value(value);
-        if (!loaderAndWriter.writesThrough() && !expiry.isEvaluatedLocally()) {
-            return write(bytes, Condition.PRESENT, new Mutation.Put(stored, expiry.forAny()), returning);
+        if (!loaderAndWriter.writesThrough() && expiry.currentRule() != null) {
+            return write(bytes, Condition.PRESENT, new Mutation.Put(stored, expiry.forUpdate()), returning);
         }
         return change(bytes, seen -> {
             if (seen == null) {
@@ -346,22 +347,19 @@ public final class WritePath<K, V> {
      * are stored and its exception is thrown.
      */
     public int putAll(Map<? extends K, ? extends V> map) {
-        Map<K, Command.Write> writes = new LinkedHashMap<>();
+        Map<K, Map.Entry<Bytes, Bytes>> writes = new LinkedHashMap<>();
         List<Cache.Entry<? extends K, ? extends V>> entries = new ArrayList<>();
         map.forEach((key, value) -> {
-            Bytes bytes = binding.key(key);
-            Bytes stored = binding.value(value);
-            writes.put(
-                    key,
-                    new Command.Write(
-                            client.cacheId(), bytes, Condition.ANY, new Mutation.Put(stored, expiry.forAny())));
+            writes.put(key, Map.entry(binding.key(key), binding.value(value)));
             entries.add(new ConcordEntry<>(key, value));
         });
         if (!loaderAndWriter.writesThrough() || entries.isEmpty()) {
-            return putAll(CacheClient.distinct(writes.values()));
+            Map<Bytes, Bytes> values = new LinkedHashMap<>(); // unequal keys may have equal bytes
+            writes.values().forEach(write -> values.put(write.getKey(), write.getValue()));
+            return stored(puts.putAll(values, Condition.ANY, client::writeAll));
         }
         try (WriteThrough.Locks held = writeThrough.lockAll(
-                writes.values().stream().map(Command.Write::key).toList())) {
+                writes.values().stream().map(Map.Entry::getKey).toList())) {
             try {
                 loaderAndWriter.writeAll(entries);
             } catch (CacheWriterException | VirtualMachineError e) {
@@ -373,40 +371,13 @@ public final class WritePath<K, V> {
         }
     }
 
-    private int putAll(WriteThrough.Locks held, Collection<Command.Write> writes) {
-        Map<Bytes, Mutation> puts = new LinkedHashMap<>();
-        for (Command.Write write : writes) {
-            Expiry ttl = held.existed(write.key()) ? expiry.forUpdate() : expiry.forCreation();
-            puts.put(write.key(), new Mutation.Put(((Mutation.Put) write.then()).value(), ttl));
+    private int putAll(WriteThrough.Locks held, Collection<Map.Entry<Bytes, Bytes>> writes) {
+        Map<Bytes, Mutation> changes = new LinkedHashMap<>();
+        for (Map.Entry<Bytes, Bytes> write : writes) {
+            Expiry ttl = held.existed(write.getKey()) ? expiry.forUpdate() : expiry.forCreation();
+            changes.put(write.getKey(), new Mutation.Put(write.getValue(), ttl));
         }
-        return stored(held.commit(puts));
-    }
-
-    private int putAll(List<Command.Write> writes) {
-        if (!expiry.isEvaluatedLocally()) {
-            return stored(client.writeAll(writes));
-        }
-        List<@Nullable Entry> present =
-                client.getAll(writes.stream().map(Command.Write::key).toList());
-        List<Command.Write> decided = new ArrayList<>();
-        for (int i = 0; i < writes.size(); i++) {
-            EntrySnapshot seen = EntrySnapshot.of(present.get(i));
-            Mutation.Put put = (Mutation.Put) writes.get(i).then();
-            Mutation then = Objects.requireNonNull(put(seen, put.value(), null));
-            decided.add(new Command.Write(
-                    client.cacheId(), writes.get(i).key(), OptimisticUpdater.unchanged(seen, Stamp.ZERO), then));
-        }
-        List<Outcome> outcomes = client.writeAll(decided);
-        int stored = stored(outcomes);
-        for (int i = 0; i < outcomes.size(); i++) {
-            if (!outcomes.get(i).held()) {
-                // Changed between the read and the write: retry this key separately.
-                Bytes value = ((Mutation.Put) writes.get(i).then()).value();
-                WriteResult written = optimistically(writes.get(i).key(), seen -> put(seen, value, null));
-                stored += written.isPut() ? 1 : 0;
-            }
-        }
-        return stored;
+        return stored(held.commit(changes));
     }
 
     private static int stored(Collection<Outcome> outcomes) {

@@ -17,6 +17,7 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
@@ -254,7 +256,7 @@ final class WriteThrough {
         }
 
         private List<Outcome> commit(List<Command.Write> writes) {
-            List<Outcome> outcomes = CacheClient.unlessFull(() -> apply(writes));
+            List<Outcome> outcomes = CacheClient.unlessFull(() -> applyTogether(writes));
             if (outcomes == null) {
                 var unused = apply(writes.stream().map(this::removal).toList());
             }
@@ -268,6 +270,35 @@ final class WriteThrough {
                 locks.remove(lock.key);
             }
             return settled;
+        }
+
+        /** Stores several values as one change, even if some of their entries have expired or been evicted under the lock. */
+        private List<Outcome> applyTogether(List<Command.Write> writes) {
+            if (writes.size() < 2 || isPartitioned() || of(writes.get(0).key()).stamp == Stamp.ZERO) {
+                return apply(writes);
+            }
+            PolicyPuts puts = new PolicyPuts(client, expiry);
+            List<Outcome> outcomes = new ArrayList<>(
+                    apply(writes.stream().map(write -> evenIfGone(write, puts)).toList()));
+            // A load fence fails that condition too, though the entry is unchanged.
+            List<Integer> fenced = IntStream.range(0, writes.size())
+                    .filter(i -> !outcomes.get(i).held() && outcomes.get(i).existed())
+                    .boxed()
+                    .toList();
+            Iterator<Outcome> retried =
+                    apply(fenced.stream().map(writes::get).toList()).iterator();
+            fenced.forEach(i -> outcomes.set(i, retried.next()));
+            if (expiry.isEvaluatedLocally()) {
+                puts.correct(writes, i -> existed(writes.get(i).key()), outcomes);
+            }
+            return outcomes;
+        }
+
+        private Command.Write evenIfGone(Command.Write write, PolicyPuts puts) {
+            Lock lock = of(write.key());
+            return lock.version != 0 && write.then() instanceof Mutation.Put put
+                    ? write(lock, puts.expectingUpdate(put)).when(new Condition.UnwrittenSince(lock.token))
+                    : write;
         }
 
         private List<Outcome> apply(List<Command.Write> writes) {

@@ -1,0 +1,111 @@
+package io.concordcache.jcache.operation;
+
+import io.concordcache.jcache.CacheOutcomeUnknownException;
+import io.concordcache.jcache.CacheUnavailableException;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives puts the TTL of a creation or of an update, without a condition that could fail for a part of a batch. Thread-safe; blocks.
+ *
+ * <p>A custom policy is asked only for the case that a read predicts, as the TCK requires. If an entry appears or disappears before the
+ * write, its TTL is corrected afterwards. So is that of a changed rule below {@link FeatureLevel#EXACT_EXPIRY}.
+ */
+final class PolicyPuts {
+    private final CacheClient client;
+    private final ExpiryEvaluator expiry;
+
+    PolicyPuts(CacheClient client, ExpiryEvaluator expiry) {
+        this.client = client;
+        this.expiry = expiry;
+    }
+
+    /** Returns a put whose TTL is right whether or not the entry exists; null if there is none. */
+    Mutation.@Nullable Put withoutRead(Bytes value) {
+        if (!expiry.isEvaluatedLocally()) {
+            return new Mutation.Put(value, expiry.forAny());
+        }
+        ExpiryRule rule = expiry.currentRule();
+        return rule != null && client.supports(FeatureLevel.EXACT_EXPIRY)
+                ? new Mutation.Put(value, rule.onUpdate(), rule.onCreation())
+                : null;
+    }
+
+    /** Passes one write for each value to a single call of {@code batch}, and returns its outcomes. */
+    List<Outcome> putAll(Map<Bytes, Bytes> values, Condition when, Function<List<Command.Write>, List<Outcome>> batch) {
+        if (values.isEmpty()) {
+            return List.of();
+        }
+        List<Command.Write> writes = new ArrayList<>(values.size());
+        Mutation.Put ttls = withoutRead(Bytes.EMPTY);
+        if (ttls != null) {
+            values.forEach((key, value) ->
+                    writes.add(write(key, when, new Mutation.Put(value, ttls.expiry(), ttls.onCreation()))));
+            return batch.apply(writes);
+        }
+        List<@Nullable Entry> seen = client.getAll(List.copyOf(values.keySet()));
+        values.forEach((key, value) -> writes.add(write(key, when, predicted(value, seen.get(writes.size()) != null))));
+        return CacheClient.uninterruptibly(() -> {
+            List<Outcome> outcomes = batch.apply(writes);
+            correct(writes, i -> seen.get(i) != null, outcomes);
+            return outcomes;
+        });
+    }
+
+    private Mutation predicted(Bytes value, boolean exists) {
+        if (exists) {
+            return expectingUpdate(new Mutation.Put(value, expiry.forUpdate()));
+        }
+        Expiry ttl = expiry.forCreation();
+        return new Mutation.Put(value, client.supports(FeatureLevel.EXACT_EXPIRY) ? Expiry.UNCHANGED : ttl, ttl);
+    }
+
+    /** Adds a provisional TTL for a creation, which lasts until its correction, and makes no entry eternal if that fails. */
+    Mutation expectingUpdate(Mutation.Put update) {
+        return expiry.isEvaluatedLocally() && client.supports(FeatureLevel.EXACT_EXPIRY)
+                ? new Mutation.Put(update.value(), update.expiry(), Expiry.after(2 * client.lockMillis()))
+                : update;
+    }
+
+    /** Corrects the TTLs of the puts that met another case than expected. {@code existed} takes an index of the lists. */
+    void correct(List<Command.Write> writes, IntPredicate existed, List<Outcome> outcomes) {
+        List<Command.Write> corrections = new ArrayList<>();
+        for (int i = 0; i < writes.size(); i++) {
+            Outcome outcome = outcomes.get(i);
+            if (!outcome.held() || outcome.afterVersion() == 0 || outcome.existed() == existed.test(i)) {
+                continue;
+            }
+            Expiry ttl = outcome.existed() ? expiry.forUpdate() : expiry.forCreation();
+            // Later updates that keep the deadline inherit the provisional one.
+            boolean isInherited = !outcome.existed()
+                    && ((Mutation.Put) writes.get(i).then()).expiry().equals(Expiry.UNCHANGED);
+            Condition when = isInherited ? Condition.PRESENT : new Condition.VersionIs(outcome.afterVersion());
+            if (!ttl.equals(Expiry.UNCHANGED)) {
+                corrections.add(write(writes.get(i).key(), when, new Mutation.Touch(ttl)));
+            }
+        }
+        try {
+            var unused = client.writeAll(corrections);
+        } catch (CacheUnavailableException e) {
+            throw new CacheOutcomeUnknownException(
+                    "the values are stored, but some may have the wrong TTL; remove their keys: " + e.getMessage(), e);
+        }
+    }
+
+    private Command.Write write(Bytes key, Condition when, Mutation then) {
+        return new Command.Write(client.cacheId(), key, when, then);
+    }
+}
