@@ -276,6 +276,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule MEMBER_IS_LAYERED = layered(
             "member.memory",
+            "member.history",
             "member.replica",
             "member.identity",
             "member.read",

@@ -15,10 +15,13 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreCacheHandle;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.Subscriptions;
+import io.concordcache.raft.wire.ChangeCursor;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.StreamFilter;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -31,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The change stream of one cache. It fails over between members, and notifies the listener that changes may have been missed. Thread-safe.
+ * The change stream of one cache. It fails over between members and resumes at its cursor. Without a cursor, as for a near cache or
+ * with a member of 0.4.0, it notifies the listener that changes may have been missed. Thread-safe.
  */
 final class ChangeFeed implements CacheStore.Subscription {
     /** The interval between calls of {@link #failOverIfStalled}. */
@@ -79,6 +83,7 @@ final class ChangeFeed implements CacheStore.Subscription {
     private final boolean isAwaited;
     private final boolean needsValues;
     private final boolean countsEvictions;
+    private final boolean isResumable;
     private final boolean ignoresWrites;
     private final Set<Change.Kind> kinds;
     private final AppliedIndex delivered = new AppliedIndex();
@@ -100,6 +105,8 @@ final class ChangeFeed implements CacheStore.Subscription {
     private volatile long reportsUntilNanos = System.nanoTime();
 
     private volatile boolean dropped;
+    /** Whether part of a large log entry has arrived since the last check, which the delivered index does not show. */
+    private volatile boolean isWithinEntry;
 
     private volatile String problem = "no member responds";
     private final AtomicLong idleChanges = new AtomicLong();
@@ -116,7 +123,13 @@ final class ChangeFeed implements CacheStore.Subscription {
     /** Whether a member has rejected this feed since its last changes. */
     private boolean isRejected;
 
+    /** The position after the delivered changes; null if it is unknown. */
+    private @Nullable ChangeCursor cursor;
+
     private long deliveredStamp;
+    /** A lagging member repeats the changes up to this timestamp, unless the stream resumes at a cursor. */
+    private long repeatedUpTo;
+
     private long logGeneration;
 
     /** @param near the listener again if it is a near cache, which also needs log indexes; otherwise null */
@@ -132,7 +145,8 @@ final class ChangeFeed implements CacheStore.Subscription {
         this.kinds = listener.kinds();
         this.ignoresWrites =
                 Collections.disjoint(kinds, Set.of(Change.Kind.CREATED, Change.Kind.UPDATED, Change.Kind.REMOVED));
-        this.countsEvictions = kinds.contains(Change.Kind.EVICTED) && !listener.needsEvictedKeys();
+        this.isResumable = near == null && Subscriptions.needsHistory(listener);
+        this.countsEvictions = !isResumable && kinds.contains(Change.Kind.EVICTED) && !listener.needsEvictedKeys();
     }
 
     /** Completes with the first response; fails if the subscription is rejected. */
@@ -185,7 +199,7 @@ final class ChangeFeed implements CacheStore.Subscription {
         long streamId = ThreadLocalRandom.current().nextLong();
         stream = context.channels.subscribe(
                 asked,
-                cacheId,
+                isResumable ? new Request.Resume(cacheId, cursor) : new Request.Subscribe(cacheId),
                 needsValues,
                 new StreamFilter(streamId, kinds, countsEvictions),
                 response -> received(streamId, response),
@@ -251,7 +265,8 @@ final class ChangeFeed implements CacheStore.Subscription {
             now.abandon();
         } else if (now == null || busy || upTo >= target) {
             behind = null;
-        } else if (now != behind || upTo != deliveredBefore) {
+        } else if (now != behind || upTo != deliveredBefore || isWithinEntry) {
+            isWithinEntry = false;
             behind = now;
             stalledMillis = 0;
             deliveredBefore = upTo;
@@ -296,40 +311,60 @@ final class ChangeFeed implements CacheStore.Subscription {
                 listener.changed(change);
             }
             from.request(1);
+        } else if (response instanceof Response.ChangePage page) {
+            boolean isResumed = cursor != null;
+            if (!isResumed) {
+                repeatedUpTo = deliveredStamp;
+            } else if (page.missed()) {
+                repeatedUpTo = 0; // another log may have an earlier clock
+            }
+            reads.clock().observed(page.nowMillis());
+            notifyListener(page.missed() || (interruptedBefore && !isResumed), page.changes(), page.end().index());
+            cursor = page.end();
+            isWithinEntry = page.end().offset() > 0;
+            advance(new Source(from, streamId), page.end().index());
         } else if (response instanceof Response.Changes changes) {
-            isRejected = false;
+            // A near cache needs repeated changes, because it may load entries from the lagging member.
+            repeatedUpTo = near == null ? deliveredStamp : Long.MIN_VALUE;
             reads.clock().observed(changes.nowMillis());
-            if (changes.missed() || interruptedBefore) {
-                interruptedBefore = false;
-                listener.missed();
-            }
-            if (near != null) {
-                near.beginChanges(changes.index());
-            }
-            long stampBefore = deliveredStamp;
-            for (Change change : changes.changes()) {
-                // A lagging member repeats changes that its predecessor delivered. A near cache needs them again,
-                // because it may load entries from that member.
-                if (near != null || change.stamp() > stampBefore) {
-                    listener.changed(change);
-                    deliveredStamp = Math.max(deliveredStamp, change.stamp());
-                }
-            }
-            if (near != null) {
-                near.endChanges(changes.index());
-            }
-            var unused = servers.runIfSameLog(logGeneration, () -> reads.recordIndex(changes.index()));
-            delivered.advanceTo(changes.index());
-            if (source == null && !ended) {
-                source = new Source(from, streamId);
-                requestProgress();
-            }
-            opened.complete(null);
-            from.request(1);
+            notifyListener(changes.missed() || interruptedBefore, changes.changes(), changes.index());
+            advance(new Source(from, streamId), changes.index());
             if (near != null && !changes.changes().isEmpty()) {
                 dropIfIdle(near, changes.changes().size());
             }
         }
+    }
+
+    private void notifyListener(boolean missed, List<Change> changes, long index) {
+        cursor = null; // a listener that throws leaves the position unknown
+        isRejected = false;
+        interruptedBefore = false;
+        if (missed) {
+            listener.missed();
+        }
+        if (near != null) {
+            near.beginChanges(index);
+        }
+        for (Change change : changes) {
+            if (change.stamp() > repeatedUpTo) {
+                listener.changed(change);
+                deliveredStamp = Math.max(deliveredStamp, change.stamp());
+            }
+        }
+        if (near != null) {
+            near.endChanges(index);
+        }
+    }
+
+    private void advance(Source from, long index) {
+        var unused = servers.runIfSameLog(logGeneration, () -> reads.recordIndex(index));
+        delivered.advanceTo(index);
+        if (source == null && !ended) {
+            source = from;
+            requestProgress();
+        }
+        opened.complete(null);
+        from.stream.request(1);
     }
 
     /**
@@ -341,6 +376,7 @@ final class ChangeFeed implements CacheStore.Subscription {
                 LOG.warn("A listener receives no changes until a server accepts it again: {}", rejection.getMessage());
             }
             isRejected = true;
+            cursor = null; // it may not read the changes of this period later
             delivered.advanceTo(Long.MAX_VALUE); // writes do not wait for it meanwhile
             return;
         }
@@ -390,6 +426,7 @@ final class ChangeFeed implements CacheStore.Subscription {
     /** A member that was left behind never seems to lag, because its lost log is longer than the new one. */
     synchronized void forgetLog() {
         deliveredStamp = 0; // the new leader's clock may be behind
+        repeatedUpTo = 0;
         logGeneration = servers.logGeneration();
         ResponseStream old = stream;
         if (!ended && old != null && member != null && !servers.isAdvertised(member)) {

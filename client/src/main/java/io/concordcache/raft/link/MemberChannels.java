@@ -154,6 +154,8 @@ public final class MemberChannels implements AutoCloseable {
                 || request instanceof Request.Fence
                 || request instanceof Request.CachesProbe
                 || request instanceof Request.AccessSample
+                || request instanceof Request.Watch
+                || request instanceof Request.ReadChanges
                 || request instanceof Request.Lease
                 || request instanceof Request.ResumableLease
                 || (request instanceof Request.ConditionalRead read && read.wanted() == 0)
@@ -193,14 +195,14 @@ public final class MemberChannels implements AutoCloseable {
     /** As {@link #stream}, for the changes of a cache. Unless values are needed, the member may omit the entries. */
     public ResponseStream subscribe(
             Member member,
-            long cacheId,
+            Request subscription,
             boolean needsValues,
             StreamFilter filter,
             Consumer<Response> next,
             Consumer<@Nullable Throwable> ended) {
         return streams.open(
                 member,
-                new Request.OpenStream(new Request.Subscribe(cacheId), needsValues, filter, LinkStream.WINDOW_BYTES),
+                new Request.OpenStream(subscription, needsValues, filter, LinkStream.WINDOW_BYTES),
                 next,
                 ended);
     }

@@ -35,6 +35,9 @@ public final class MemberStreams {
     /** Includes replaced connections, which stay open until their last stream ends. */
     private final List<StreamConnection> all = new ArrayList<>();
 
+    /** By address, the connection to a member that only knows the older forms of requests. Guarded by this. */
+    private final Map<String, StreamConnection> older = new HashMap<>();
+
     private final Object legacyLock = new Object();
     private volatile @Nullable LegacyStreams legacy;
 
@@ -56,14 +59,47 @@ public final class MemberStreams {
 
     ResponseStream open(
             Member member, Request.OpenStream request, Consumer<Response> next, Consumer<@Nullable Throwable> ended) {
-        LinkStream stream = register(
-                member,
-                channel -> new LinkStream(
-                        channel,
-                        this::execute,
-                        next,
-                        ended,
-                        rejection -> openLegacy(member, request, rejection, next, ended)));
+        Request legacyForm = request.request().legacyForm();
+        if (legacyForm == null) {
+            return start(
+                    member, request, next, ended, rejection -> openLegacy(member, request, rejection, next, ended));
+        }
+        Request.OpenStream plain =
+                new Request.OpenStream(legacyForm, request.needsValues(), request.filter(), request.window());
+        return isOlder(member)
+                ? open(member, plain, next, ended)
+                : start(member, request, next, ended, rejection -> openOlder(member, plain, next, ended));
+    }
+
+    private synchronized boolean isOlder(Member member) {
+        older.values().removeIf(StreamConnection::isClosed);
+        StreamConnection connection = older.get(member.address());
+        return connection != null && connection.equals(current.get(member.address()));
+    }
+
+    /** Uses a new connection: a member of 0.4.0 tolerates no long pause on one that has carried an unknown request. */
+    private ResponseStream openOlder(
+            Member member, Request.OpenStream request, Consumer<Response> next, Consumer<@Nullable Throwable> ended) {
+        synchronized (this) {
+            StreamConnection rejected = current.get(member.address());
+            if (rejected != null && rejected.hasResponded() && !isOlder(member)) {
+                rejected.retire();
+            }
+        }
+        ResponseStream stream = open(member, request, next, ended);
+        synchronized (this) {
+            older.put(member.address(), Objects.requireNonNull(current.get(member.address())));
+        }
+        return stream;
+    }
+
+    private ResponseStream start(
+            Member member,
+            Request.OpenStream request,
+            Consumer<Response> next,
+            Consumer<@Nullable Throwable> ended,
+            Function<Response.Failed, ResponseStream> fallback) {
+        LinkStream stream = register(member, channel -> new LinkStream(channel, this::execute, next, ended, fallback));
         stream.start(request);
         return stream;
     }

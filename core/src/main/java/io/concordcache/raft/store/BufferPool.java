@@ -113,6 +113,16 @@ public final class BufferPool implements AutoCloseable {
         public long limit() {
             return (BufferPool.this.limit() + memory.unusedDataBytes()) / 2;
         }
+
+        /** Returns how many bytes it may hold briefly: all of the pool and of the unused data share that others leave free. */
+        public long peakLimit() {
+            long own = pooled.limit();
+            long unusedData = memory.unusedDataBytes();
+            synchronized (BufferPool.this) {
+                long borrowedByOthers = borrowed - (bytes - pooled.bytes);
+                return own + Math.max(0, unusedData - borrowedByOthers);
+            }
+        }
     }
 
     /** Returns all counted bytes to the budget, which may outlive the pool. */

@@ -43,6 +43,21 @@ public final class Subscriptions {
 
     private final Map<Long, CacheListeners> listeners = new ConcurrentHashMap<>();
 
+    /** Returns whether a listener follows the entries of its cache, so that members keep a history for it. */
+    public static boolean needsHistory(ChangeListener listener) {
+        Set<Change.Kind> kinds = listener.kinds();
+        return kinds.contains(Change.Kind.CREATED)
+                || kinds.contains(Change.Kind.UPDATED)
+                || kinds.contains(Change.Kind.REMOVED)
+                || kinds.contains(Change.Kind.EXPIRED)
+                || (kinds.contains(Change.Kind.EVICTED) && listener.needsEvictedKeys());
+    }
+
+    /** Returns the ids of the caches that have listeners now. */
+    public Set<Long> cacheIds() {
+        return Set.copyOf(listeners.keySet());
+    }
+
     /** Adds a listener for the changes of one cache. */
     public CacheStore.Subscription add(long cacheId, ChangeListener delegate) {
         Listener listener = new Listener(delegate);
@@ -72,6 +87,11 @@ public final class Subscriptions {
                 listener.delegate.changed(change);
             }
         }
+    }
+
+    /** Notifies the listeners of one cache that they missed changes. */
+    public void publishMissed(long cacheId) {
+        listeners.getOrDefault(cacheId, CacheListeners.NONE).all.forEach(listener -> listener.delegate.missed());
     }
 
     /** Notifies all listeners that they missed changes. */

@@ -20,6 +20,24 @@ final class FieldCodec {
         return new ClusterId(in.readLong(), in.readVarLong());
     }
 
+    static void writeCursor(ByteWriter out, ChangeCursor cursor) {
+        writeClusterId(out, cursor.cluster());
+        out.writeLong(cursor.index());
+        out.writeLong(cursor.stamp());
+        out.writeVarLong(cursor.offset());
+    }
+
+    static ChangeCursor readCursor(ByteReader in) {
+        ClusterId cluster = readClusterId(in);
+        long index = in.readLong();
+        long stamp = in.readLong();
+        long offset = in.readVarLong();
+        if (offset < 0 || offset > Integer.MAX_VALUE) {
+            throw new CorruptDataException("a change cursor with the offset " + offset);
+        }
+        return new ChangeCursor(cluster, index, stamp, (int) offset);
+    }
+
     static void writeMember(ByteWriter out, Member member) {
         out.writeString(member.id());
         out.writeString(member.host());

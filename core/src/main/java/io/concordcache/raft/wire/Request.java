@@ -352,7 +352,7 @@ public sealed interface Request {
     /**
      * Opens a stream on a link. Its responses repeat the id of this frame, and end with {@link Response.Done} or {@link Response.Failed}.
      *
-     * @param request a {@link Keys}, {@link Subscribe} or {@link Backup}
+     * @param request a {@link Keys}, {@link Subscribe}, {@link Resume} or {@link Backup}
      * @param needsValues whether changes must include their entries
      * @param filter null unless it is a change stream
      * @param window the initial credit in bytes. The member pauses when its responses have used it up; the last may exceed it
@@ -395,6 +395,48 @@ public sealed interface Request {
         @Override
         public void needs(Needs needs) {
             needs.role(Role.READ, cacheId);
+        }
+    }
+
+    /**
+     * Subscribes to the changes of a cache, as a filtered stream of {@link Response.ChangePage}. All members then keep
+     * its recent changes, so that the stream can continue on any of them.
+     *
+     * @param after null to begin with the next change
+     */
+    record Resume(long cacheId, @Nullable ChangeCursor after) implements Request {
+        @Override
+        public Request legacyForm() {
+            return new Subscribe(cacheId);
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            needs.role(Role.READ, cacheId);
+        }
+    }
+
+    /** Asks another member to keep the recent changes of these caches. The response is a {@link Response.Watched}. */
+    record Watch(List<Long> cacheIds) implements Request {
+        public Watch {
+            cacheIds = List.copyOf(cacheIds);
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            needs.membership();
+        }
+    }
+
+    /**
+     * Asks another member for the next {@link Response.ChangePage} of a cache; the response is {@link Response.Done} if it has none.
+     *
+     * @param until the end of the last log entry to include; null for no limit
+     */
+    record ReadChanges(long cacheId, ChangeCursor after, @Nullable ChangeCursor until) implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.membership();
         }
     }
 

@@ -85,7 +85,10 @@ public final class RequestCodec {
         OPEN_STREAM,
         STREAM_CREDIT,
         CANCEL_STREAM,
-        WATCH_HISTORY
+        WATCH_HISTORY,
+        RESUME,
+        WATCH,
+        READ_CHANGES
     }
 
     private RequestCodec() {}
@@ -191,6 +194,18 @@ public final class RequestCodec {
             EnumCodec.write(out, RequestTag.ACTIVITY);
         } else if (request instanceof Request.Status status && status.wantsActivity()) {
             EnumCodec.write(out, RequestTag.STATUS_WITH_ACTIVITY);
+        } else if (request instanceof Request.Resume resume) {
+            EnumCodec.write(out, RequestTag.RESUME);
+            out.writeLong(resume.cacheId());
+            writeOptional(out, resume.after(), FieldCodec::writeCursor);
+        } else if (request instanceof Request.Watch watch) {
+            EnumCodec.write(out, RequestTag.WATCH);
+            writeList(out, watch.cacheIds(), ByteWriter::writeLong);
+        } else if (request instanceof Request.ReadChanges read) {
+            EnumCodec.write(out, RequestTag.READ_CHANGES);
+            out.writeLong(read.cacheId());
+            FieldCodec.writeCursor(out, read.after());
+            writeOptional(out, read.until(), FieldCodec::writeCursor);
         } else if (request instanceof Request.Progress progress) {
             EnumCodec.write(out, RequestTag.PROGRESS);
             out.writeLong(progress.streamId());
@@ -347,6 +362,11 @@ public final class RequestCodec {
             case KEYS ->
                 new Request.Keys(in.readLong(), EnumCodec.read(in, ReadLevel.values(), "read level"), in.readVarLong());
             case SUBSCRIBE -> new Request.Subscribe(in.readLong());
+            case RESUME -> new Request.Resume(in.readLong(), readOptional(in, FieldCodec::readCursor));
+            case WATCH -> new Request.Watch(readList(in, ByteReader::readLong));
+            case READ_CHANGES ->
+                new Request.ReadChanges(
+                        in.readLong(), FieldCodec.readCursor(in), readOptional(in, FieldCodec::readCursor));
             case PROGRESS -> new Request.Progress(in.readLong(), in.readVarLong(), in.readVarLong());
             case STATUS -> new Request.Status();
             case STATUS_WITH_CLIENTS -> new Request.Status(true);
@@ -398,7 +418,7 @@ public final class RequestCodec {
 
     private static Request.OpenStream readOpenStream(ByteReader in) {
         RequestTag tag = EnumCodec.read(in, RequestTag.values(), "request");
-        if (tag != RequestTag.KEYS && tag != RequestTag.SUBSCRIBE && tag != RequestTag.BACKUP) {
+        if (tag != RequestTag.KEYS && tag != RequestTag.SUBSCRIBE && tag != RequestTag.RESUME && tag != RequestTag.BACKUP) {
             throw new CorruptDataException("a request of kind " + tag + " has no stream");
         }
         return new Request.OpenStream(

@@ -256,6 +256,25 @@ public sealed interface Response {
     }
 
     /**
+     * Consecutive changes of a cache in log order. A page may end within a log entry.
+     *
+     * @param missed whether changes between the previous page and this one may have been lost
+     * @param end the position after these changes
+     */
+    record ChangePage(boolean missed, List<Change> changes, ChangeCursor end, long nowMillis) implements Response {
+        public ChangePage {
+            changes = List.copyOf(changes);
+        }
+    }
+
+    /** The caches whose recent changes the responding member keeps. */
+    record Watched(List<Long> cacheIds) implements Response {
+        public Watched {
+            cacheIds = List.copyOf(cacheIds);
+        }
+    }
+
+    /**
      * The response to a {@link Request.Lease}.
      *
      * @param lease the lease number; 0 if none was granted

@@ -79,7 +79,9 @@ public final class ResponseCodec {
         SHARD_EFFECTS,
         PREVIEW,
         FRAGMENT,
-        HISTORY
+        HISTORY,
+        CHANGE_PAGE,
+        WATCHED
     }
 
     private ResponseCodec() {}
@@ -94,6 +96,11 @@ public final class ResponseCodec {
         } else if (response instanceof Response.Entries entries) {
             for (Entry entry : entries.entries()) {
                 bytes += sizeBound(entry);
+            }
+            return bytes;
+        } else if (response instanceof Response.ChangePage page) {
+            for (Change change : page.changes()) {
+                bytes += sizeBound(change);
             }
             return bytes;
         } else if (response instanceof Response.Changes changes) {
@@ -266,6 +273,15 @@ public final class ResponseCodec {
         } else if (response instanceof Response.ShardEffects checked) {
             EnumCodec.write(out, ResponseTag.SHARD_EFFECTS);
             FieldCodec.writeList(out, checked.effects(), ByteWriter::writeString);
+        } else if (response instanceof Response.ChangePage page) {
+            EnumCodec.write(out, ResponseTag.CHANGE_PAGE);
+            out.writeByte(page.missed() ? 1 : 0);
+            writeList(out, page.changes(), ResponseCodec::writeChange);
+            FieldCodec.writeCursor(out, page.end());
+            out.writeLong(page.nowMillis());
+        } else if (response instanceof Response.Watched watched) {
+            EnumCodec.write(out, ResponseTag.WATCHED);
+            writeList(out, watched.cacheIds(), ByteWriter::writeLong);
         } else if (response instanceof Response.Evicted evicted) {
             EnumCodec.write(out, ResponseTag.EVICTED);
             out.writeVarLong(evicted.count());
@@ -351,6 +367,13 @@ public final class ResponseCodec {
             case CHANGES ->
                 new Response.Changes(
                         in.readByte() != 0, readList(in, ResponseCodec::readChange), in.readVarLong(), in.readLong());
+            case CHANGE_PAGE ->
+                new Response.ChangePage(
+                        in.readByte() != 0,
+                        readList(in, ResponseCodec::readChange),
+                        FieldCodec.readCursor(in),
+                        in.readLong());
+            case WATCHED -> new Response.Watched(readList(in, ByteReader::readLong));
             case PIECE ->
                 new Response.SnapshotChunk(
                         in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readBytes(), in.readBytes());

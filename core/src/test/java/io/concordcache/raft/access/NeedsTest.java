@@ -23,6 +23,8 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.ShardChange;
+import io.concordcache.raft.wire.ChangeCursor;
+import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.ShardSamples;
 import java.util.ArrayList;
@@ -163,6 +165,9 @@ class NeedsTest {
         all.put(new Request.Relay("b:1"), List.of("any"));
         all.put(new Request.Keys(7, ReadLevel.EVENTUAL, 0), List.of("READ 7"));
         all.put(new Request.Subscribe(7), List.of("READ 7"));
+        all.put(new Request.Resume(7, null), List.of("READ 7"));
+        all.put(new Request.Watch(List.of(7L)), List.of("member"));
+        all.put(new Request.ReadChanges(7, new ChangeCursor(ClusterId.NONE, 1, 1, 0), null), List.of("member"));
         all.put(new Request.Progress(7, 12, 1000), List.of("any"));
         all.put(new Request.Status(), List.of("any"));
         all.put(new Request.AddMember(member), List.of("cluster"));
@@ -230,7 +235,7 @@ class NeedsTest {
                 .filter(request -> GrantsTest.refusal(grants, GrantsTest.certified("boss"), request) != null)
                 .toList();
         assertThat(closed)
-                .hasSize(4)
+                .hasSize(6)
                 .anyMatch(request -> request instanceof Request.Position)
                 .anyMatch(request -> request instanceof Request.Fetch)
                 .anyMatch(request -> request instanceof Request.Append append

@@ -21,6 +21,10 @@ import io.concordcache.raft.member.admin.MemberAdmin;
 import io.concordcache.raft.member.admin.MemberStatusReporter;
 import io.concordcache.raft.member.admin.MembershipMonitor;
 import io.concordcache.raft.member.admin.VoterReconciler;
+import io.concordcache.raft.member.history.ChangeHistory;
+import io.concordcache.raft.member.history.PeerHistories;
+import io.concordcache.raft.member.history.WatchFile;
+import io.concordcache.raft.member.history.Watches;
 import io.concordcache.raft.member.identity.IdentityFile;
 import io.concordcache.raft.member.identity.IncarnationFiles;
 import io.concordcache.raft.member.identity.KnownMembers;
@@ -51,6 +55,7 @@ import io.concordcache.raft.member.rpc.ReadHandler;
 import io.concordcache.raft.member.rpc.RegionReportHandler;
 import io.concordcache.raft.member.rpc.RelayHandler;
 import io.concordcache.raft.member.rpc.RequestAuthorizer;
+import io.concordcache.raft.member.rpc.ResumableStreams;
 import io.concordcache.raft.member.rpc.ShardChangeHandler;
 import io.concordcache.raft.member.rpc.StreamHandler;
 import io.concordcache.raft.membership.LogPosition;
@@ -71,6 +76,7 @@ import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.BufferPool;
+import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.Observers;
@@ -79,6 +85,7 @@ import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
+import io.concordcache.raft.wire.ChangeCursor;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Epochs;
 import io.concordcache.raft.wire.Request;
@@ -150,6 +157,10 @@ final class MemberComponents {
     final MemberSnapshots snapshots;
     final StateExport copy;
     final ChangeStreams changeStreams;
+    final ChangeHistory history;
+    private final PeerHistories peerHistories;
+    final Watches watches;
+    final ResumableStreams resumableStreams;
     final BufferPool buffers;
 
     final FeatureLevelUpgrader levels;
@@ -246,6 +257,12 @@ final class MemberComponents {
                 new ReadConsistency(settings, replica, leases::requestIfDue, barrier, clock, writes, registrations);
         reads = new ReplicaReader(consistency, replica, evictor, cluster == null, this::shardGroup);
         changeStreams = new ChangeStreams(subscriptions, replica, consistency, buffers, settings.limits(), scheduler);
+        history = new ChangeHistory(buffers.borrowingAccount(), JvmHeap.layout(), this::clusterId, System::nanoTime);
+        peerHistories = new PeerHistories(forwarding.channels(), this::otherMembers);
+        WatchFile watchFile =
+                new WatchFile(cluster == null || settings.durability() == Durability.MEMORY ? null : directory.path());
+        watches = new Watches(history, peerHistories, registrations.listeners(), watchFile, scheduler);
+        resumableStreams = new ResumableStreams(history, watches, peerHistories, consistency, scheduler);
         snapshots = new MemberSnapshots(replica, backgroundCommit, groupDirectory());
         copy = new StateExport(writes, replica, directory);
 
@@ -300,7 +317,7 @@ final class MemberComponents {
                 replica,
                 authorizer,
                 new AppendHandler(settings, replica, writer, leases.notifier(), authorizer, forwarding),
-                new StreamHandler(authorizer, changeStreams, consistency, reads, copy),
+                new StreamHandler(authorizer, changeStreams, resumableStreams, consistency, reads, copy),
                 List.of(
                         peerHandler,
                         (request, caller) -> handleSettingsRequest(request),
@@ -308,6 +325,7 @@ final class MemberComponents {
                         new RegionReportHandler(replica, meters, peerHandler),
                         (request, caller) -> request instanceof Request.Activity ? statusReporter.activity() : null,
                         new ReadHandler(replica, consistency, reads, meters, evictor, leases),
+                        (request, caller) -> watches.handle(request),
                         new RelayHandler(replica, settings.security().limits()),
                         new CachesProbeHandler(replica, () -> statusReporter.leader() != null)),
                 admin,
@@ -348,11 +366,26 @@ final class MemberComponents {
                         .toList();
     }
 
+    /** A member that joins has no configuration before its first snapshot is loaded. */
+    private List<Member> otherMembers() {
+        if (cluster == null || monitor == null) {
+            return List.of();
+        }
+        String self = cluster.self().address();
+        List<Member> inLog = replica.members();
+        return (inLog.isEmpty() ? monitor.discovered() : inLog)
+                .stream().filter(member -> !member.address().equals(self)).toList();
+    }
+
+    private ClusterId clusterId() {
+        return identity == null ? ClusterId.NONE : identity.clusterId();
+    }
+
     private ShardGroup shardGroup() {
         if (cluster == null) {
             return ShardGroup.UNKNOWN; // a single node has no address, and cannot be a shard
         }
-        ClusterId id = identity == null ? ClusterId.NONE : identity.clusterId();
+        ClusterId id = clusterId();
         int durability = switch (settings.durability()) {
             case MEMORY -> 0;
             case DISK -> 1;
@@ -478,12 +511,38 @@ final class MemberComponents {
 
         @Override
         public void applied(Applied applied, CacheState state, long index) {
+            record(index, state.lastStamp(), applied.changes());
             registrations.memory().trimNearCaches();
             changeStreams.applied(index, clock);
             if (replica.isLeading()) {
                 evictor.applied(applied.changes(), state);
                 ticker.scheduleAt(state.nextDeadline());
             }
+        }
+
+        private void record(long index, long stamp, List<Change> changes) {
+            history.append(index, stamp, changes);
+            registrations.listeners().applied(new ChangeCursor(clusterId(), index, stamp, 0), changes);
+            resumableStreams.applied(index, replica.stateMachine().committedIndex());
+        }
+
+        @Override
+        public void raftEntry(CacheState state, long index) {
+            record(index, state.lastStamp(), List.of());
+        }
+
+        @Override
+        public void installing() {
+            history.clear();
+        }
+
+        @Override
+        public void loaded(CacheState state, long index) {
+            history.skipTo(index, state.lastStamp());
+            registrations
+                    .listeners()
+                    .skipTo(new ChangeCursor(clusterId(), index, state.lastStamp(), 0), peerHistories::read);
+            resumableStreams.applied(index, index);
         }
 
         @Override

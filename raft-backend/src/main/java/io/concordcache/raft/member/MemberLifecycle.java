@@ -131,6 +131,7 @@ final class MemberLifecycle {
         repeat(components::pollBudgets, PeerDataLimits.POLL_MILLIS);
         if (components.cluster != null) {
             repeat(this::supervise, SUPERVISE_MILLIS);
+            components.watches.start();
         }
         AccessFileWatcher access = components.access;
         if (access != null) {
@@ -188,6 +189,7 @@ final class MemberLifecycle {
     private void reloadAccess(AccessFileWatcher access) {
         if (access.reloadIfChanged()) {
             components.changeStreams.checkAll();
+            components.resumableStreams.checkAll();
             components.leases.clients().revokeAll(); // revalidation checks the new roles
         }
     }
@@ -325,6 +327,7 @@ final class MemberLifecycle {
         }
         RatisMember running = components.replica.memberOrNull();
         if (running != null && components.cluster != null) {
+            runStep(components.resumableStreams::reportPositions);
             runStep(components.leases::release);
             GracefulShutdown shutdown = components.gracefulShutdown;
             if (shutdown != null) {
@@ -363,6 +366,7 @@ final class MemberLifecycle {
         if (components.tls != null) {
             runStep(components.tls::close);
         }
+        runStep(components.history::clear);
         runStep(components.buffers::close);
         runStep(this::finishSnapshot);
         runStep(components.replica.stateMachine()::release);

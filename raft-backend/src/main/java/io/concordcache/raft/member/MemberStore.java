@@ -37,6 +37,7 @@ import io.concordcache.raft.store.SqlChangeSources;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreObserver;
+import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Succession;
 import io.concordcache.raft.store.Tracing;
 import io.concordcache.raft.wire.Epochs;
@@ -311,7 +312,13 @@ public final class MemberStore implements CacheStore {
     @Override
     public Subscription subscribe(long cacheId, ChangeListener listener) {
         components().consistency.awaitReady(ReadLevel.EVENTUAL);
-        return registrations.subscriptions().add(cacheId, listener);
+        if (!Subscriptions.needsHistory(listener)) {
+            return registrations.subscriptions().add(cacheId, listener);
+        }
+        if (components().cluster != null) {
+            components().watches.add(cacheId);
+        }
+        return registrations.listeners().add(cacheId, listener);
     }
 
     @Override

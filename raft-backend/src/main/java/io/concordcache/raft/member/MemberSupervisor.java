@@ -178,6 +178,7 @@ final class MemberSupervisor implements AutoCloseable {
         ended.components()
                 .replicaSupervisor
                 .retire(new StoreUnavailableException(isFinal ? message : message + ". It is rejoining"));
+        registrations.listeners().retired();
         MemberLauncher.Handover handover = handover(ended, decision);
         while (!isFinal && !closed) {
             try {
@@ -186,6 +187,7 @@ final class MemberSupervisor implements AutoCloseable {
                 handover = afterFailure(latest);
                 awaitService();
                 registrations.subscriptions().publishMissed();
+                registrations.listeners().rejoined(latest.components().history::end);
                 return;
             } catch (RuntimeException e) { // only this loop retries
                 if (!closed) {

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -43,6 +44,12 @@ final class SmallHeapMember {
         var unused = store.subscribe(cache, new ChangeListener() {
             @Override
             public void changed(Change change) {}
+
+            /** Without a history, so that each snapshot is reported. */
+            @Override
+            public Set<Change.Kind> kinds() {
+                return Set.of(Change.Kind.DESTROYED);
+            }
 
             @Override
             public void missed() {

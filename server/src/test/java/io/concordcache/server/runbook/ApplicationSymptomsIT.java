@@ -9,8 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.CacheOutcomeUnknownException;
 import io.concordcache.jcache.ConcordCachingProvider;
+import java.io.IOException;
 import java.io.Serializable;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
@@ -125,7 +128,7 @@ class ApplicationSymptomsIT extends ClusterFixture {
 
     @Test
     @Covers("a warning that listeners missed changes")
-    void aClientThatLostItsConnectionWarnsOfMissedChanges() {
+    void aClientWhoseServerLostItsHistoryWarnsOfMissedChanges() throws IOException {
         ServerProcess a = bootstrap("a", DISK, "").get("a");
         List<String> warnings = new CopyOnWriteArrayList<>();
         Handler handler = new Handler() {
@@ -148,6 +151,9 @@ class ApplicationSymptomsIT extends ClusterFixture {
                     FactoryBuilder.factoryOf(IdleListener.class), null, false, false));
 
             a.kill();
+            for (Path hint : a.files("watched-caches")) {
+                Files.delete(hint);
+            }
             a.start().awaitReady();
             a.write("k", "new");
 

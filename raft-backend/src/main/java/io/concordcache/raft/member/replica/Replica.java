@@ -48,6 +48,15 @@ public final class Replica {
         /** Called after {@link #changed}, and also for replayed entries. */
         void applied(Applied applied, CacheState state, long index);
 
+        /** As {@link StateMachineListener#raftEntry}. */
+        default void raftEntry(CacheState state, long index) {}
+
+        /** As {@link StateMachineListener#installing}. */
+        default void installing() {}
+
+        /** As {@link StateMachineListener#loaded}; the only method that may block. */
+        default void loaded(CacheState state, long index) {}
+
         /** The applied index has advanced, possibly by one of Raft's own entries. */
         void advanced(long index);
 
@@ -377,6 +386,21 @@ public final class Replica {
                 listener.changed(applied.changes());
             }
             listener.applied(applied, state, index);
+        }
+
+        @Override
+        public void raftEntry(CacheState state, long index) {
+            listener.raftEntry(state, index);
+        }
+
+        @Override
+        public void installing() {
+            listener.installing();
+        }
+
+        @Override
+        public void loaded(CacheState state, long index) {
+            listener.loaded(state, index);
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.concordcache.raft.member.replica;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.member.history.LocalListeners;
 import io.concordcache.raft.store.CacheUses;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.Observers;
@@ -11,6 +12,7 @@ import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Traces;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.logging.Handler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,7 @@ public record StoreRegistrations(
         Observers observers,
         Traces traces,
         Subscriptions subscriptions,
+        LocalListeners listeners,
         CacheUses uses,
         CircuitBreaker breaker,
         MemoryBudget memory,
@@ -36,6 +39,7 @@ public record StoreRegistrations(
                 new Observers(),
                 Traces.found(),
                 new Subscriptions(),
+                new LocalListeners(),
                 new CacheUses(),
                 breaker,
                 memory,

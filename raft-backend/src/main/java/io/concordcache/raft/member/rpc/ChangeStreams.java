@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 
-/** Manages the change streams from this member to its clients. */
+/** Manages the change streams that have no history: those of near caches, of statistics, and of clients up to 0.4.0. */
 public final class ChangeStreams {
     private static final long MAX_MESSAGE_BYTES = Link.MAX_MESSAGE_BYTES - (8L << 20);
     private static final int CHANGE_OVERHEAD = 1 << 10;

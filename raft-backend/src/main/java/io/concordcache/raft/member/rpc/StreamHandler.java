@@ -23,6 +23,7 @@ public final class StreamHandler {
 
     private final RequestAuthorizer authorizer;
     private final ChangeStreams changeStreams;
+    private final ResumableStreams resumableStreams;
     private final ReadConsistency consistency;
     private final ReplicaReader reads;
     private final StateExport copy;
@@ -30,11 +31,13 @@ public final class StreamHandler {
     public StreamHandler(
             RequestAuthorizer authorizer,
             ChangeStreams changeStreams,
+            ResumableStreams resumableStreams,
             ReadConsistency consistency,
             ReplicaReader reads,
             StateExport copy) {
         this.authorizer = authorizer;
         this.changeStreams = changeStreams;
+        this.resumableStreams = resumableStreams;
         this.consistency = consistency;
         this.reads = reads;
         this.copy = copy;
@@ -42,13 +45,15 @@ public final class StreamHandler {
 
     void reportProgress(Request.Progress request) {
         changeStreams.reportProgress(request);
+        resumableStreams.reportProgress(request);
     }
 
     /** Starts the stream, and returns without waiting for its end. */
     void handle(Request request, Caller caller, StreamSink sink) {
         if (request instanceof Request.Subscribe subscribe) {
             changeStreams.open(subscribe.cacheId(), sink, () -> authorizer.require(caller, subscribe));
-
+        } else if (request instanceof Request.Resume resume) {
+            resumableStreams.open(resume, sink, () -> authorizer.require(caller, resume));
         } else if (request instanceof Request.Keys keys) {
             if (keys.minIndex() > 0) {
                 consistency.awaitApplied(keys.minIndex());

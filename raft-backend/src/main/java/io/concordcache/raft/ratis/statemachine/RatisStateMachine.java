@@ -222,6 +222,7 @@ public final class RatisStateMachine extends BaseStateMachine {
             continuity.commandApplied(upTo.getTerm());
             setLastAppliedTermIndex(upTo);
             newest = upTo.getIndex();
+            listener.loaded(restored.state(), upTo.getIndex());
             applied.advanceTo(upTo.getIndex());
         }
         clock.resetEstimate(Stamp.millis(machine.state().lastStamp()));
@@ -229,6 +230,7 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     private void install() throws IOException {
         nearCaches.clear(); // their limit follows the old state, which may be much smaller than the new one
+        listener.installing();
         try {
             load();
         } catch (IOException | RuntimeException | Error e) {
@@ -292,6 +294,7 @@ public final class RatisStateMachine extends BaseStateMachine {
             super.notifyTermIndexUpdated(term, index);
             var unused = incoming.take(TermIndex.valueOf(term, index)); // evicts a former leader's entry
             leases.applied(index, List.of(), System.nanoTime());
+            listener.raftEntry(state(), index);
             applied.advanceTo(index);
             listener.advanced();
         });

@@ -18,6 +18,15 @@ public interface StateMachineListener {
     /** Called when the leader changes or becomes unknown. */
     default void leaderChanged() {}
 
+    /** Called before one of Raft's own entries counts as applied. */
+    default void raftEntry(CacheState state, long index) {}
+
+    /** Called before the leader's snapshot is loaded, which may need all of the memory for data. */
+    default void installing() {}
+
+    /** Called when a snapshot was loaded, before its index counts as applied. May block for some seconds. */
+    default void loaded(CacheState state, long index) {}
+
     /** Called after the leader's snapshot replaced the state. The changes in between are not reported. */
     default void replaced(CacheState state) {}
 

@@ -1,0 +1,76 @@
+package io.concordcache.raft.member.history;
+
+import io.concordcache.raft.link.MemberChannels;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the histories of the other members. A member that does not respond or understand counts as having none. Thread-safe. */
+public final class PeerHistories {
+    /** Shorter than a client waits for a stream, so that it does not fail over from one waiting member to the next. */
+    private static final Duration TIMEOUT = Duration.ofMillis(1_500);
+
+    private final MemberChannels channels;
+    private final Supplier<List<Member>> peers;
+
+    /** The member that sent the last page. It is asked first, so that not all members send each page. */
+    private volatile @Nullable Member preferred;
+
+    public PeerHistories(MemberChannels channels, Supplier<List<Member>> peers) {
+        this.channels = channels;
+        this.peers = peers;
+    }
+
+    /** Asks all members to watch these caches, and passes on the caches that each of them watches. Never fails. */
+    CompletableFuture<Void> watch(List<Long> cacheIds, Consumer<List<Long>> onWatched) {
+        return callAll(new Request.Watch(cacheIds), (peer, response) -> {
+            if (response instanceof Response.Watched watched) {
+                onWatched.accept(watched.cacheIds());
+            }
+        });
+    }
+
+    /** Completes within seconds with a page that advances the cursor, or with another response if no member has one. Never fails. */
+    public CompletableFuture<Response> read(Request.ReadChanges request) {
+        Member first = preferred;
+        if (first == null) {
+            return readFromAny(request);
+        }
+        return call(first, request)
+                .thenCompose(response -> response instanceof Response.ChangePage
+                        ? CompletableFuture.completedFuture(response)
+                        : readFromAny(request));
+    }
+
+    private CompletableFuture<Response> readFromAny(Request.ReadChanges request) {
+        preferred = null;
+        CompletableFuture<Response> found = new CompletableFuture<>();
+        var unused = callAll(request, (peer, response) -> {
+                    if (response instanceof Response.ChangePage && !found.isDone()) {
+                        preferred = peer;
+                        found.complete(response);
+                    }
+                })
+                .thenRun(() -> found.complete(new Response.Done()));
+        return found;
+    }
+
+    private CompletableFuture<Void> callAll(Request request, BiConsumer<Member, Response> onResponse) {
+        return CompletableFuture.allOf(peers.get().stream()
+                .map(peer -> call(peer, request).thenAccept(response -> onResponse.accept(peer, response)))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<Response> call(Member peer, Request request) {
+        return CompletableFuture.completedFuture(peer)
+                .thenCompose(asked -> channels.call(asked, request, TIMEOUT)) // throws while the member closes
+                .exceptionally(failure -> new Response.Done());
+    }
+}

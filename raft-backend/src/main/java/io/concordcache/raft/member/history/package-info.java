@@ -1,0 +1,5 @@
+/** Keeps the recent changes of watched caches on every member, so that listeners can resume (ADR 50). Does not use Ratis. */
+@NullMarked
+package io.concordcache.raft.member.history;
+
+import org.jspecify.annotations.NullMarked;
