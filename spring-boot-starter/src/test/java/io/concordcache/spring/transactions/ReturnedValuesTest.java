@@ -58,7 +58,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 class ReturnedValuesTest {
     private static final Runnable NOTHING = () -> {};
 
-    @Entity(name = "Card")
+    @Entity(name = "ReturnedCard")
     @SuppressWarnings("serial")
     static class Card implements Serializable {
         @Id
@@ -96,7 +96,7 @@ class ReturnedValuesTest {
         }
     }
 
-    @Entity(name = "Holder")
+    @Entity(name = "CardHolder")
     @SuppressWarnings("serial")
     static class Holder implements Serializable {
         @Id
