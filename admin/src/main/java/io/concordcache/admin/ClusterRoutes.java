@@ -158,8 +158,7 @@ final class ClusterRoutes {
                     "problem",
                     member.problem()));
         }
-        // Without a leader the member may not have replayed its log yet, so its level is only a lower bound.
-        boolean isLevelKnown = status.leader() != null || status.featureLevel() >= FeatureLevel.LATEST;
+        boolean isLevelKnown = status.knowsFeatureLevel();
         return AdminResponse.json(Json.object(
                 "cluster",
                 status.cluster(),

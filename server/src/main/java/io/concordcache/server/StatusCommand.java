@@ -158,18 +158,18 @@ final class StatusCommand extends SingleServerCommand {
         }
     }
 
-    /** Without a leader the member may not have replayed its log yet, so its level is only a lower bound. */
     private static @Nullable Object featureLevel(ClusterStatus status, RecordPrinter output) {
-        if (status.leader() != null || status.featureLevel() >= FeatureLevel.LATEST) {
+        if (status.knowsFeatureLevel()) {
             return status.featureLevel();
         }
-        return output.isJson() ? null : "unknown without a leader (at least " + status.featureLevel() + ")";
+        String when = status.leader() == null ? "without a leader" : "during the start";
+        return output.isJson() ? null : "unknown " + when + " (at least " + status.featureLevel() + ")";
     }
 
     /** Returns the disabled features with a hint, or null if there are none or the level is unknown. */
     private static @Nullable String featuresOff(ClusterStatus status) {
         List<String> off = FeatureLevel.disabledAt(status.featureLevel());
-        return off.isEmpty() || status.leader() == null
+        return off.isEmpty() || !status.knowsFeatureLevel()
                 ? null
                 : String.join(", ", off) + " (run: concord upgrade finalize)";
     }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,5 +62,19 @@ class StatusWithoutLeaderTest {
             }
         }
         start.join();
+    }
+
+    @Test
+    void doesNotAdviseFinalizingAtAnyTimeOfAFirstStart() throws Exception {
+        List<Member> members = LocalCluster.freeMembers("a", "b", "c");
+        FutureTask<LocalCluster> start = new FutureTask<>(() -> LocalCluster.start(members));
+        new Thread(start).start();
+        try {
+            while (!start.isDone()) {
+                assertThat(status(members.get(0), "table")).doesNotContain("finalize", "recover");
+            }
+        } finally {
+            start.get().close();
+        }
     }
 }

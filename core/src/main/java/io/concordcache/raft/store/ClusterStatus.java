@@ -26,6 +26,9 @@ public record ClusterStatus(
         @Nullable String id,
         int featureLevel) {
 
+    /** Begins the problem of a responding member that may still replay its log, or raise the level of a new store. Clients match this text. */
+    public static final String STARTING = "it is completing its start";
+
     public ClusterStatus {
         members = List.copyOf(members);
     }
@@ -39,6 +42,14 @@ public record ClusterStatus(
     /** Creates a status at the initial feature level, without a cluster id. */
     public ClusterStatus(String cluster, @Nullable String leader, long term, List<MemberStatus> members) {
         this(cluster, leader, term, members, null);
+    }
+
+    /** Returns false if {@link #featureLevel} is only a lower bound, as it is without a leader and during a start. */
+    public boolean knowsFeatureLevel() {
+        boolean isStarting = members.stream()
+                .anyMatch(member ->
+                        (member.problem() != null && member.problem().startsWith(STARTING)) || (member.role() == Role.LEADER && member.appliedIndex() < 0));
+        return featureLevel >= FeatureLevel.LATEST || (leader != null && !isStarting);
     }
 
     /** Returns the leader's {@linkplain Member#name name}, or null if no leader is known. */
@@ -208,6 +219,12 @@ public record ClusterStatus(
                     activity,
                     warning,
                     regions);
+        }
+
+        /** Returns a copy with the given problem. */
+        public MemberStatus withProblem(String known) {
+            return new MemberStatus(
+                    member, role, term, lastIndex, appliedIndex, snapshotIndex, caches, entries, known, clients, memory, activity, warning, regions);
         }
 
         /** Returns a copy with the given memory use; null means unknown. */

@@ -137,6 +137,9 @@ final class MemberLifecycle {
         if (access != null) {
             repeat(() -> reloadAccess(access), FileChangeDetector.LOOK_MILLIS);
         }
+        if (components.monitor != null) {
+            components.monitor.onServing();
+        }
         watchdog.start();
         logStartup();
         served = true;

@@ -28,6 +28,9 @@ public final class MembershipDecider {
     /** Members that were started together respond, or announce their start, within this time of each other. */
     private static final Duration START_SKEW = Duration.ofSeconds(5);
 
+    /** A first start without a leader for this long has failed: the silent members may be gone for good. */
+    private static final Duration FIRST_START_TIMEOUT = Duration.ofMinutes(2);
+
     private static final String RESTORES_RETIRED_DATA = "the cluster lost its quorum while this member was catching up;"
             + " it restores its retired data within " + SETTLE_TIMEOUT.toSeconds() + " s";
 
@@ -44,6 +47,7 @@ public final class MembershipDecider {
     /** When each other member with data last responded, since this one lost its leader. */
     private final Map<String, Long> survivorsSeenAt = new HashMap<>();
 
+    private boolean isFirstStart;
     private boolean hasProbed;
     private boolean mayVote;
     private boolean hasSeenLeader;
@@ -103,6 +107,11 @@ public final class MembershipDecider {
         quorumSeenAt = nowNanos;
         notRefusedAt = nowNanos;
         electionPossibleSince = nowNanos;
+    }
+
+    /** Records whether this member has bootstrapped its cluster, and has not served yet. */
+    public void setFirstStart(boolean isFirst) {
+        isFirstStart = isFirst;
     }
 
     /** Records whether a membership change is incomplete, so that a majority of all voters may not be a quorum. */
@@ -170,6 +179,12 @@ public final class MembershipDecider {
         }
         if (!starting.isEmpty()) {
             return new Decision.Wait("no quorum yet: " + OperatorAdvice.starting(starting));
+        }
+        List<Member> silent = peers.silentVoters();
+        boolean mayBeSlow = !silent.isEmpty() && !peers.isLost(peers.own()) && !RemovalDetector.hasMoved(peers)
+                && !hasPassed(FIRST_START_TIMEOUT, leaderSeenAt, nowNanos);
+        if (mayBeSlow && (isFirstStart || peers.hasOnlyEmptyLogs())) {
+            return new Decision.Wait(OperatorAdvice.firstStart(silent));
         }
         boolean hasJustStarted = wasMember && !hasSeenLeader && !hasPassed(START_SKEW, leaderSeenAt, nowNanos);
         return hasJustStarted || awaitsSurvivor(peers, nowNanos)

@@ -1,5 +1,6 @@
 package io.concordcache.raft.membership;
 
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Response.ProbeResult;
 import java.util.List;
 
@@ -11,6 +12,12 @@ final class OperatorAdvice {
 
     static String starting(List<String> names) {
         return "the members " + names + " are starting and still load their data; wait for them";
+    }
+
+    static String firstStart(List<Member> silent) {
+        return "no quorum yet: the cluster is starting for the first time, and " + silent
+                + " do not respond. Start them; if they are running, check their CPU load and the network. Only if they"
+                + " run at other addresses, correct the list of members and restart this member";
     }
 
     /** Appends the command that recovers the cluster from this survivor. */

@@ -100,6 +100,20 @@ public final class ProbeResults {
                 .toList();
     }
 
+    /** Returns the voters of any known configuration for whose addresses and names nobody responded. */
+    List<Member> silentVoters() {
+        return all().flatMap(here -> here.members().stream())
+                .distinct()
+                .filter(voter -> at(voter) == null)
+                .filter(voter -> all().noneMatch(here -> here.member().name().equals(voter.name())))
+                .toList();
+    }
+
+    /** Returns whether no responding member has a log entry, as during a bootstrap. */
+    boolean hasOnlyEmptyLogs() {
+        return all().allMatch(here -> here.status().lastIndex() < 0);
+    }
+
     /** Returns whether a quorum of the voters in a member's configuration responded. */
     boolean hasQuorum(ProbeResult view) {
         return Membership.of(view).isQuorum(voter -> from(voter, view.clusterId()) != null);

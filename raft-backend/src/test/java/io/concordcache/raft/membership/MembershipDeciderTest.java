@@ -136,4 +136,26 @@ class MembershipDeciderTest {
         assertThat(problem(policy, alone, 70)).contains("members recover");
         assertThat(policy.recover(alone, 70 * SECOND)).isInstanceOf(RecoveryPolicy.Proceed.class);
     }
+
+    @Test
+    void emptyLogsNeedNoRecoveryUntilTheStartHasFailed() {
+        MembershipDecider policy = policy(context(A, 3, LostMajorityPolicy.WAIT));
+
+        assertThat(problem(policy, peers(answer(A).in(-1, THREE)), 60))
+                .contains("for the first time")
+                .doesNotContain("recover");
+        assertThat(problem(policy, peers(answer(A).in(-1, THREE)), 120)).contains("members recover");
+    }
+
+    @Test
+    void aFirstStartNeedsNoRecoveryUnlessDataIsLost() {
+        MembershipDecider policy = policy(context(A, 3, LostMajorityPolicy.WAIT));
+        ProbeResponseBuilder own = answer(A).in(0, THREE);
+        policy.setFirstStart(true);
+
+        assertThat(problem(policy, peers(own), 60)).doesNotContain("recover");
+        assertThat(problem(policy, peers(own, answer(B), answer(C)), 61)).contains("members recover");
+        policy.setFirstStart(false);
+        assertThat(problem(policy, peers(own), 62)).contains("members recover");
+    }
 }

@@ -130,8 +130,20 @@ public final class MemberAdmin implements ClusterAdmin {
                 .map(status -> status.member().id())
                 .findFirst()
                 .orElse(null);
+        boolean isStarting = !monitor.hasServed() && levels.level() < FeatureLevel.LATEST;
+        List<MemberStatus> members =
+                leader != null && isStarting ? answers.stream().map(this::markedIfOwn).toList() : answers;
         return activity.addTo(new ClusterStatus(
-                settings.clusterName(), leader, term, answers, own.clusterId().text(), levels.level()));
+                settings.clusterName(), leader, term, members, own.clusterId().text(), levels.level()));
+    }
+
+    /** Keeps callers from advising an upgrade while this member's feature level is provisional. */
+    private MemberStatus markedIfOwn(MemberStatus status) {
+        if (!status.member().id().equals(cluster.self().id())) {
+            return status;
+        }
+        String problem = status.problem();
+        return status.withProblem(ClusterStatus.STARTING + (problem == null ? "" : "; " + problem));
     }
 
     private CompletableFuture<MemberStatus> statusOf(Member member, Response.ProbeResult own, Duration timeout) {

@@ -74,6 +74,7 @@ public final class MembershipMonitor implements AutoCloseable {
     private final AtomicBoolean queued = new AtomicBoolean();
     private volatile boolean closed;
     private volatile boolean hasBootstrapped;
+    private volatile boolean hasServed;
 
     private @Nullable String logged;
     private long loggedAt = System.nanoTime();
@@ -107,6 +108,18 @@ public final class MembershipMonitor implements AutoCloseable {
 
     public @Nullable Predecessor predecessor() {
         return context.predecessor();
+    }
+
+    /** Records that this member's start is complete. */
+    public void onServing() {
+        hasServed = true;
+        synchronized (policy) {
+            policy.setFirstStart(false);
+        }
+    }
+
+    boolean hasServed() {
+        return hasServed;
     }
 
     /** Returns whether this incarnation has taken part in the bootstrap of its cluster since it was started. */
@@ -301,6 +314,9 @@ public final class MembershipMonitor implements AutoCloseable {
     private void bootstrap(RatisMember member, Decision.Bootstrap bootstrap) throws IOException {
         identity.bootstrapped(bootstrap);
         hasBootstrapped = true;
+        synchronized (policy) {
+            policy.setFirstStart(!hasServed);
+        }
         member.bootstrap(bootstrap.membership());
     }
 

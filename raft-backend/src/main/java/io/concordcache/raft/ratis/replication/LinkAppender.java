@@ -88,6 +88,7 @@ public final class LinkAppender extends LogAppenderBase {
     private final Supplier<ReplicationPriority> priority;
     private final Supplier<ClusterId> clusterId;
     private final AtomicBoolean batchScheduled = new AtomicBoolean();
+    private final RateLimitedLogger snapshotLog = new RateLimitedLogger(LOG);
     private final long maxBytes;
     /** Guards the fields below, and the follower's next index. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -390,7 +391,7 @@ public final class LinkAppender extends LogAppenderBase {
             SnapshotInfo snapshot = shouldInstallSnapshot();
             if (snapshot != null) {
                 hold.begin(snapshot);
-                new SnapshotSender(this, this::connect, snapshot, heartbeats::progressed).send(clusterId.get());
+                sendSnapshot(snapshot);
             }
             lock.lock();
             try {
@@ -424,6 +425,23 @@ public final class LinkAppender extends LogAppenderBase {
             NOT_SENT.warn("{} could not send: {}", this, String.valueOf(cause == null ? failure : cause));
         } else {
             LOG.debug("{} could not send", this, failure);
+        }
+    }
+
+    /** A transfer that fails is retried several times a second. */
+    private void sendSnapshot(SnapshotInfo snapshot) throws IOException {
+        String follower = getFollower().getName();
+        boolean isLogged = snapshotLog.tryAcquire();
+        if (isLogged) {
+            LOG.info("{} needs the snapshot at {}{}", follower, snapshot.getTermIndex(), snapshotLog.suppressedSuffix());
+        }
+        try {
+            new SnapshotSender(this, this::connect, snapshot, heartbeats::progressed).send(clusterId.get());
+        } catch (IOException e) {
+            if (isLogged) {
+                LOG.info("{} did not receive the snapshot; retrying: {}", follower, e.getMessage());
+            }
+            throw e;
         }
     }
 

@@ -57,7 +57,6 @@ final class SnapshotSender implements Link.Receiver {
      */
     void send(ClusterId clusterId) throws IOException {
         FollowerInfo follower = appender.getFollower();
-        LOG.info("{} needs the snapshot at {}", follower.getName(), snapshot.getTermIndex());
         try (Link link = dialer.connect("concord-snapshot-link", this)) {
             link.awaitCompression(NEGOTIATION_MILLIS);
             long id = 0;
