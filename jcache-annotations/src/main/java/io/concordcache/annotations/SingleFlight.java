@@ -182,7 +182,7 @@ final class SingleFlight {
                     return !isAbandoned && leader.load().hasBegun()
                             ? leader.result().copy()
                             : runStage(id, once, loader, waits + 1);
-                }))
+                }), FollowerThreads.forCaller())
                 .thenCompose(stage -> stage);
     }
 

@@ -37,8 +37,9 @@ final class AsyncOperations<K, V> {
     private <T extends @Nullable Object> CompletableFuture<T> run(
             String operation, Function<Call, CompletableFuture<T>> start) {
         cache.checkOpen();
-        CompletableFuture<T> result = new CompletableFuture<>();
-        scheduler.newCall(operation, cache.facade.tracing()).run(start, (value, failure) -> {
+        Call call = scheduler.newCall(operation, cache.facade.tracing());
+        CompletableFuture<T> result = call.newResult();
+        call.run(start, (value, failure) -> {
             if (failure == null) {
                 result.complete(value);
             } else {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -34,6 +35,12 @@ public final class CacheTransaction {
 
     /** About ten minutes, so that a transaction that never ends does not keep its keys uncached. */
     private static final int MAX_RENEWALS = 55;
+
+    private static final Executor RENEWALS = new OffloadExecutor(64, Duration.ZERO, task -> {
+        Thread thread = new Thread(task, "jcache-transactions-renewal");
+        thread.setDaemon(true);
+        return thread;
+    });
 
     /** What a transaction may do to its database. */
     public enum Mode {
@@ -293,11 +300,13 @@ public final class CacheTransaction {
         var unused = completed
                 .copy()
                 .orTimeout(RENEWAL_SECONDS, TimeUnit.SECONDS)
-                .exceptionallyAsync(timeout -> {
-                    renew();
-                    if (times > 1) {
-                        renewLater(times - 1);
-                    }
+                .exceptionally(timeout -> {
+                    RENEWALS.execute(() -> {
+                        renew();
+                        if (times > 1) {
+                            renewLater(times - 1);
+                        }
+                    });
                     return false;
                 });
     }

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class ReadBatcher {
     private static final int MAX_KEYS = 256;
     private static final int MAX_IN_FLIGHT = 2;
+    /** Reads stay queued after their callers have given up, so the number of callers is no bound. */
+    private static final int MAX_WAITING = 64 * MAX_KEYS;
 
     private static final class PendingRead extends CompletableFuture<@Nullable ReadResult> {
         private final Request.ConditionalRead read;
@@ -88,6 +90,9 @@ final class ReadBatcher {
         }
         PendingRead wanted = new PendingRead(read);
         synchronized (waiting) {
+            if (waiting.size() >= MAX_WAITING) {
+                return CompletableFuture.<@Nullable ReadResult>completedFuture(null);
+            }
             waiting.add(wanted);
         }
         sendNext();

@@ -21,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.annotation.CacheInvocationContext;
@@ -375,6 +376,28 @@ class ComputeOnceTest {
         assertThat(second.toCompletableFuture()).succeedsWithin(SOON).isEqualTo("v");
         assertThat(slow.stage("k").toCompletableFuture()).isCompletedWithValue("v");
         assertThat(Slow.calls).hasValue(1);
+    }
+
+    @Test
+    void waitersShareThreadsAndMayWaitForEachOther() {
+        Slow slow = start();
+        slow.stage("k");
+        List<CompletableFuture<Thread>> resumed = Stream.generate(() ->
+                        slow.stage("k").thenApply(value -> Thread.currentThread()).toCompletableFuture())
+                .limit(500)
+                .toList();
+        Slow.pending.get(0).complete("v");
+        assertThat(resumed.stream().map(CompletableFuture::join).distinct().count())
+                .isLessThan(100);
+
+        slow.stage("other");
+        CompletableFuture<Boolean> allBegun = new CompletableFuture<>();
+        AtomicInteger begun = new AtomicInteger();
+        for (int i = 0; i < 100; i++) {
+            slow.stage("other").thenApply(value -> begun.incrementAndGet() == 100 ? allBegun.complete(true) : allBegun.join());
+        }
+        Slow.pending.get(1).complete("v");
+        assertThat(allBegun).succeedsWithin(SOON);
     }
 
     @Test

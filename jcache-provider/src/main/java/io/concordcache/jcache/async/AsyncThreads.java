@@ -1,10 +1,10 @@
 package io.concordcache.jcache.async;
 
-import io.concordcache.raft.log.DaemonThreads;
+import io.concordcache.raft.log.LimitedExecutor;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** The executors for the asynchronous calls of one cache manager. Each kind of wait has its own, so that it cannot starve the others. */
 public final class AsyncThreads {
@@ -16,25 +16,27 @@ public final class AsyncThreads {
     /** For steps that wait only for the store. */
     final Executor store;
 
+    /** Also offered the dependent stages of a call that a thread is waiting for, since they may be queued behind that thread. */
+    final Executor awaitedStages;
+
     private final Executor threads;
-    private final Executor stages;
-    private final Executor nestedStages;
+    private final List<Executor> stagesByDepth;
     private final Duration operationTimeout;
 
     /** @param pool has a thread for each task, until the manager is closed */
     public AsyncThreads(Executor pool, Duration operationTimeout) {
         this.operationTimeout = operationTimeout;
-        threads = task -> {
-            try {
-                pool.execute(task);
-            } catch (RejectedExecutionException e) { // pending calls must still complete
-                DaemonThreads.newThread("concord-manager-closing", task).start();
-            }
-        };
+        threads = pool;
         steps = new LimitedExecutor(threads, 2, Duration.ofMillis(250));
         store = blocking(16);
-        stages = new LimitedExecutor(threads, 8, STAGE_STALL_TIME);
-        nestedStages = new LimitedExecutor(threads, 8, STAGE_STALL_TIME);
+        awaitedStages = forStages(pool);
+        stagesByDepth = Stream.generate(() -> forStages(pool))
+                .limit(Nesting.MAX_DEPTH + 1L)
+                .toList();
+    }
+
+    private static Executor forStages(Executor pool) {
+        return new LimitedExecutor(pool, 8, STAGE_STALL_TIME);
     }
 
     /** Returns a new executor that does not grow while its tasks wait for the store, because they time out first. */
@@ -42,8 +44,8 @@ public final class AsyncThreads {
         return new LimitedExecutor(threads, limit, operationTimeout.multipliedBy(2));
     }
 
-    /** Returns an executor for dependent stages other than the caller's, whose threads may all be waiting for such calls. */
-    Executor stagesOtherThan(@Nullable Executor callers) {
-        return stages.equals(callers) ? nestedStages : stages;
+    /** Returns an executor for dependent stages other than those of the outer calls, whose threads may all be waiting for such calls. */
+    Executor stages(Nesting nesting) {
+        return stagesByDepth.get(nesting.currentDepth());
     }
 }

@@ -92,13 +92,27 @@ public final class CallScheduler {
         }
     }
 
+    /** Returns a task that runs this one at most once, and does not retain it afterwards. */
+    private static Runnable once(Runnable task) {
+        AtomicReference<@Nullable Runnable> pending = new AtomicReference<>(task);
+        return () -> {
+            Runnable claimed = pending.getAndSet(null);
+            if (claimed != null) {
+                claimed.run();
+            }
+        };
+    }
+
     /** One call. Its steps run one after the other. */
     public final class Call {
         private final long startNanos = System.nanoTime();
         private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
         private final @Nullable Tracing tracing;
         private final Tracing.@Nullable Step span;
-        private final Executor stages;
+        private final Nesting nesting;
+        /** Completes when a thread is known or likely to wait for this call. */
+        private final CompletableFuture<Boolean> awaited = new CompletableFuture<>();
+
         private final KeyOrder keys;
         private final boolean mayWait;
 
@@ -114,11 +128,19 @@ public final class CallScheduler {
         private Call(String operation, @Nullable Tracing tracing, @Nullable Call outer) {
             this.tracing = tracing;
             span = tracing == null ? null : tracing.call(operation, cacheName);
-            stages = threads.stagesOtherThan(outer == null ? null : outer.stages);
+            nesting = new Nesting(outer == null ? null : outer.nesting);
+            if (isInListener.getAsBoolean() || (outer != null && outer.awaited.isDone())) {
+                awaited.complete(true);
+            }
             isNested = outer != null && !outer.isDone && outer.scheduler().equals(scheduler());
             keys = outer != null && isNested ? outer.orderOfNestedCalls() : order;
             boolean isFollowUp = outer != null && outer.isDone && outer.followUps++ < FOLLOW_UP_CALLS;
             mayWait = !isNested && !isFollowUp && !isInListener.getAsBoolean();
+        }
+
+        /** Returns a future for the result. A wait for it, or for a stage that depends on it, lets this call pass queued ones. */
+        public <T extends @Nullable Object> CompletableFuture<T> newResult() {
+            return new CallFuture<>(awaited);
         }
 
         private CallScheduler scheduler() {
@@ -146,10 +168,22 @@ public final class CallScheduler {
             Executor afterWork = completion -> {
                 var unused = work.whenComplete((value, failure) -> {
                     endTurn();
-                    stages.execute(() -> inContext(completion));
+                    dispatch(completion);
                 });
             };
             (tracing == null ? afterWork : tracing.carrying(afterWork)).execute(() -> complete(work, listener));
+        }
+
+        private void dispatch(Runnable completion) {
+            Runnable task = once(() -> {
+                try {
+                    inContext(completion);
+                } finally {
+                    nesting.finish();
+                }
+            });
+            threads.stages(nesting).execute(task);
+            var unused = awaited.thenRunAsync(task, threads.awaitedStages);
         }
 
         private <T extends @Nullable Object> void complete(
@@ -229,7 +263,7 @@ public final class CallScheduler {
 
         /** Runs a step that may call a loader or writer, or wait for the lock that another caller holds for one. */
         public <T extends @Nullable Object> CompletableFuture<T> withCallbacks(Supplier<T> step) {
-            return CompletableFuture.supplyAsync(step, on(isNested ? stages : callbacks));
+            return CompletableFuture.supplyAsync(step, on(isNested ? threads.stages(nesting) : callbacks));
         }
 
         /** Like {@link #withCallbacks}, for a step that loads this key or waits for its load. */
@@ -237,7 +271,7 @@ public final class CallScheduler {
             if (loading.add(key)) {
                 return withCallbacks(step).whenComplete((value, failure) -> loading.remove(key));
             }
-            return CompletableFuture.supplyAsync(step, on(isNested ? stages : loadWaiters));
+            return CompletableFuture.supplyAsync(step, on(isNested ? threads.stages(nesting) : loadWaiters));
         }
 
         /** Ends the turn, because a listener may wait for a later call, and then runs the wait for listeners, if any. */

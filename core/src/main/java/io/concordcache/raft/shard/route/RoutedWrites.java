@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -183,17 +182,10 @@ final class RoutedWrites {
         try {
             Executor delayed =
                     CompletableFuture.delayedExecutor(retry.next(hasOwner), TimeUnit.NANOSECONDS, Runnable::run);
-            return CompletableFuture.runAsync(() -> {}, delayed).thenComposeAsync(waited -> again.get(), this::execute);
+            return CompletableFuture.runAsync(() -> {}, delayed)
+                    .thenComposeAsync(waited -> again.get(), router.directory().retries());
         } catch (StoreException e) {
             return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    private void execute(Runnable attempt) {
-        try {
-            router.directory().executor().execute(attempt);
-        } catch (RejectedExecutionException e) {
-            attempt.run(); // fails because the store is closed
         }
     }
 

@@ -4,6 +4,7 @@ import io.concordcache.raft.core.ShardIdentity;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.log.DaemonThreads;
+import io.concordcache.raft.log.LimitedExecutor;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreException;
@@ -38,6 +39,7 @@ public final class ShardDirectory implements AutoCloseable {
     private final AtomicLong nextRefreshNanos = new AtomicLong(System.nanoTime());
     private final ShardConnector connector;
     private final ExecutorService executor = Executors.newCachedThreadPool(DaemonThreads.named("concord-shards"));
+    private final Executor retries = new LimitedExecutor(executor, 4, Duration.ofMillis(250));
     private final ShardConnection home;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile List<ShardConnection> connections;
@@ -69,6 +71,11 @@ public final class ShardDirectory implements AutoCloseable {
 
     Executor executor() {
         return executor;
+    }
+
+    /** Returns the executor for retries of writes, of which thousands may be due at once while a slot moves. */
+    Executor retries() {
+        return retries;
     }
 
     /** Registers a listener that runs after each refresh of any shard, and must not block. */

@@ -12,6 +12,7 @@ import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.lease.IndexBudget;
 import io.concordcache.raft.lease.Invalidation;
 import io.concordcache.raft.lease.SubLeases;
+import io.concordcache.raft.log.LimitedExecutor;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.statemachine.LogObserver;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -69,8 +71,11 @@ public final class ClientLeaseManager implements LogObserver {
         private volatile Caller caller;
         private volatile long asked;
         private final AtomicInteger unacknowledged = new AtomicInteger();
+        /** One for each client, so that a paused one delays no others. */
+        private final Executor sender;
 
-        Client(Caller caller, long asked) {
+        Client(Caller caller, long asked, Executor threads) {
+            this.sender = new LimitedExecutor(threads, 1, Duration.ofSeconds(1));
             this.caller = caller;
             this.asked = asked;
         }
@@ -158,7 +163,7 @@ public final class ClientLeaseManager implements LogObserver {
             return new Response.LeaseGrant(SubLeases.NONE, REFUSAL_BACKOFF.toNanos(), null);
         }
         long now = System.nanoTime();
-        Client known = clients.computeIfAbsent(client, name -> new Client(caller, now));
+        Client known = clients.computeIfAbsent(client, name -> new Client(caller, now, sender));
         known.caller = caller;
         known.asked = now;
         clients.values().removeIf(each -> now - each.asked > MAX_IDLE_PERIODS * longest.toNanos());
@@ -231,11 +236,7 @@ public final class ClientLeaseManager implements LogObserver {
             if (client.unacknowledged.incrementAndGet() <= MAX_UNACKNOWLEDGED) {
                 client.caller.push(message);
             } else {
-                try {
-                    sender.execute(() -> client.caller.push(message));
-                } catch (RejectedExecutionException e) {
-                    LOG.debug("the store is closing", e);
-                }
+                client.sender.execute(() -> client.caller.push(message));
             }
         }
         if (!drops.isEmpty()) {
@@ -365,11 +366,8 @@ public final class ClientLeaseManager implements LogObserver {
         if (granting == null || !waking.compareAndSet(false, true)) {
             return;
         }
+        // Also if it is 0: the last lease may have expired since the waiters were checked.
         long nanos = granting.nanosUntilNextExpiry(System.nanoTime());
-        if (nanos == 0) {
-            waking.set(false);
-            return;
-        }
         try {
             var unused = scheduler.schedule(
                     () -> {

@@ -1,0 +1,60 @@
+package io.concordcache.jcache.async;
+
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** The result of a call, or a stage that depends on it. Reports when a thread is kept waiting for it. */
+final class CallFuture<T extends @Nullable Object> extends CompletableFuture<T> {
+    private static final long BRIEF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final CompletableFuture<Boolean> awaited;
+
+    /** @param awaited is completed by the first wait that is not brief */
+    CallFuture(CompletableFuture<Boolean> awaited) {
+        this.awaited = awaited;
+    }
+
+    @Override
+    public <U> CompletableFuture<U> newIncompleteFuture() {
+        return new CallFuture<>(awaited);
+    }
+
+    @Override
+    public T join() {
+        waitBriefly();
+        return super.join();
+    }
+
+    @Override
+    public T get() throws InterruptedException, ExecutionException {
+        waitBriefly();
+        return super.get();
+    }
+
+    @Override
+    public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+        long nanos = unit.toNanos(timeout);
+        if (nanos > BRIEF_NANOS) {
+            waitBriefly();
+            nanos -= BRIEF_NANOS;
+        }
+        return super.get(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void waitBriefly() {
+        try {
+            var unused = super.get(BRIEF_NANOS, TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | CancellationException e) {
+            // the caller's own wait reports it
+        } catch (TimeoutException e) {
+            awaited.complete(true);
+        } catch (InterruptedException e) {
+            awaited.complete(true);
+            Thread.currentThread().interrupt();
+        }
+    }
+}
