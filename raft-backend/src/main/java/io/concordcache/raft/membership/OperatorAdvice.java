@@ -16,8 +16,7 @@ final class OperatorAdvice {
 
     static String firstStart(List<Member> silent) {
         return "no quorum yet: the cluster is starting for the first time, and " + silent
-                + " do not respond. Start them; if they are running, check their CPU load and the network. Only if they"
-                + " run at other addresses, correct the list of members and restart this member";
+                + " do not respond. Start them; if they are running, check their CPU load and the network";
     }
 
     /** Appends the command that recovers the cluster from this survivor. */

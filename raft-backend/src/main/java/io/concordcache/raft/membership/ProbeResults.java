@@ -100,13 +100,19 @@ public final class ProbeResults {
                 .toList();
     }
 
-    /** Returns the voters of any known configuration for whose addresses and names nobody responded. */
+    /** Returns the voters of any known configuration at whose addresses nobody responded. */
     List<Member> silentVoters() {
         return all().flatMap(here -> here.members().stream())
                 .distinct()
                 .filter(voter -> at(voter) == null)
-                .filter(voter -> all().noneMatch(here -> here.member().name().equals(voter.name())))
                 .toList();
+    }
+
+    /** Returns whether a voter of any known configuration responded as another incarnation, or from another address. */
+    boolean hasDisplacedVoter() {
+        return all().flatMap(here -> here.members().stream())
+                .anyMatch(voter -> all().map(ProbeResult::member)
+                        .anyMatch(member -> member.name().equals(voter.name()) && !member.equals(voter)));
     }
 
     /** Returns whether no responding member has a log entry, as during a bootstrap. */
