@@ -42,6 +42,9 @@ final class FaultRun {
             "threads",
             "file handles");
 
+    /** Longer than a run with all its clock jumps. */
+    private static final long ALTERED_TTL_DAYS = 1_000;
+
     private static final int FINDINGS = 20;
     private static final long THREADS_SECONDS = 5;
     private static final int HEAP_OF_LARGE_VALUES_MEGABYTES = 400;
@@ -97,6 +100,7 @@ final class FaultRun {
     private final List<TimelineRenderer.LeaderChange> leads = new CopyOnWriteArrayList<>();
     private final List<Anomaly> anomalies = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<CompletableFuture<String>> alterations = new ArrayList<>();
     private final NodeProcesses nodes;
     private final JournalChecker judge;
     private final HibernateApplications applications;
@@ -235,7 +239,7 @@ final class FaultRun {
                     "load " + WORKERS + " " + pause * LEASED_READS_PER_CALL + " " + OperationMix.Profile.PARTITIONED);
             nodes.ask(id, "load " + WORKERS + " " + pause + " " + OperationMix.Profile.LEASED_READS);
         } else {
-            nodes.ask(id, "load " + WORKERS + " " + pause);
+            nodes.ask(id, "load " + WORKERS + " " + pause + " " + OperationMix.Profile.WITH_BULK);
         }
     }
 
@@ -276,6 +280,9 @@ final class FaultRun {
                 && anomalies.isEmpty()
                 && !settings.amount.isReached(faults.size(), counts.total().all())) {
             Fault fault = plan.next();
+            if (shards == null) {
+                alterCaches(fault.number());
+            }
             FaultInjector.pause(fault.restMillis());
             Set<String> loaded = new HashSet<>(nodes.sessions());
             long[] began = {System.nanoTime()};
@@ -312,6 +319,16 @@ final class FaultRun {
                 destroyOld();
             }
             sample();
+        }
+    }
+
+    /** Does not wait, so the next fault may interrupt it. */
+    private void alterCaches(int number) {
+        String id = nodes.all().get(number % nodes.all().size());
+        long epoch = KeySelector.epoch(KeySelector.generation(base, System.nanoTime()));
+        for (OperationMix.Group group : List.of(OperationMix.Group.JCACHE, OperationMix.Group.BULK)) {
+            String cache = group.letter() + "-" + epoch;
+            alterations.add(nodes.begin(id, "alter " + cache + " " + (ALTERED_TTL_DAYS + number)));
         }
     }
 
@@ -414,10 +431,22 @@ final class FaultRun {
         }
         if (shards != null) {
             shards.checkFinalState();
+        } else {
+            checkAlterations();
         }
         nodes.shards().forEach(this::awaitEqual);
         for (String id : nodes.all()) {
             awaitListeners(id);
+        }
+    }
+
+    /** Some fail, because of a fault or because their cache does not exist yet. */
+    private void checkAlterations() {
+        List<String> responses = alterations.stream().map(each -> each.getNow("late")).toList();
+        long done = responses.stream().filter("ok"::equals).count();
+        out.println("caches were altered " + done + " times");
+        if (done == 0 && faults.size() > nodes.all().size()) {
+            wrong("wrong", "alter", "no cache was altered: " + responses);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.concordcache.faults;
 
+import io.concordcache.faults.operator.ListenerFault;
+import io.concordcache.faults.operator.ListenerRun;
 import io.concordcache.raft.cluster.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,9 +23,15 @@ final class Main {
     private static final int SHARDS_RATE = 6_000;
     private static final long CANARY_SECONDS = 120;
     private static final long CONTROL_SECONDS = 10;
+    private static final int LISTENER_FAULTS = 20;
+    private static final int MAX_LISTENER_FAULTS = 100_000;
+    /** The share of the target rate that a run with listeners must reach. */
+    private static final double MIN_RATE_SHARE = 0.9;
 
     private RunMode mode = RunMode.QUICK;
     private boolean merges;
+    private boolean checksListeners;
+    private @Nullable Long faults;
     private @Nullable Long seed;
     private int members = 3;
     private @Nullable Long seconds;
@@ -56,6 +64,9 @@ final class Main {
         if (merges) {
             return merge();
         }
+        if (checksListeners) {
+            return runListeners();
+        }
         return canaries.isEmpty() ? parts() : runCanaries();
     }
 
@@ -68,6 +79,8 @@ final class Main {
                 case "--quick", "--nightly", "--soak", "--shards", "--clients" ->
                     mode = RunMode.valueOf(word.substring(2).toUpperCase(Locale.ROOT));
                 case "--merge" -> merges = true;
+                case "--listeners" -> checksListeners = true;
+                case "--faults" -> faults = number(word, words);
                 case "--seed" -> seed = number(word, words);
                 case "--seconds" -> seconds = number(word, words);
                 case "--rate" -> rate = (int) number(word, words);
@@ -104,8 +117,22 @@ final class Main {
         }
         checkShardOptions();
         checkCanaryOptions();
+        checkListenerOptions(args);
         if (merges == others.isEmpty()) {
             throw new IllegalArgumentException("--merge takes the directories of two or more parts");
+        }
+    }
+
+    private void checkListenerOptions(String... args) {
+        if (faults != null && (!checksListeners || faults < 1 || faults > MAX_LISTENER_FAULTS)) {
+            throw new IllegalArgumentException(
+                    "--faults needs --listeners, and a number from 1 to " + MAX_LISTENER_FAULTS);
+        }
+        List<String> options = List.of("--listeners", "--faults", "--rate", "--seed", "--output");
+        for (String word : args) {
+            if (checksListeners && word.startsWith("--") && !options.contains(word)) {
+                throw new IllegalArgumentException(word + " is not an option of --listeners");
+            }
         }
     }
 
@@ -148,7 +175,7 @@ final class Main {
     private Path output() {
         Path root = Path.of(System.getProperty("faults.output", "target/faults"));
         String name = canaries.isEmpty() ? ReportText.lower(mode) : isControl ? "control" : "canary";
-        return output != null ? output : root.resolve(name);
+        return output != null ? output : root.resolve(checksListeners ? "listeners" : name);
     }
 
     private FaultRun.Settings settings(long ofSeed, FaultRun.Amount amount, List<Fault.Kind> of, Path to) {
@@ -279,6 +306,25 @@ final class Main {
         }
         write(all);
         return ended(all);
+    }
+
+    private int runListeners() throws IOException {
+        long ofSeed = firstSeed();
+        int count = faults != null ? faults.intValue() : LISTENER_FAULTS;
+        int target = rate != null ? rate : ListenerRun.DEFAULT_RATE;
+        System.out.println("faults/run --listeners --faults " + count + " --rate " + target + " --seed " + ofSeed);
+        ListenerRun.Result result = ListenerRun.run(
+                new ListenerRun.Settings(ofSeed, ListenerFault.plan(count), Long.MAX_VALUE, target, List.of()),
+                output());
+        if (!result.failure().isEmpty()) {
+            System.out.println("FAILED: " + result.failure() + "; logs and data in " + output());
+            return 1;
+        }
+        boolean isEnough = result.rate() >= MIN_RATE_SHARE * target;
+        System.out.println((isEnough ? "passed" : "INCOMPLETE") + ": no event was lost or repeated in "
+                + result.faults() + " faults and " + ReportText.count(result.puts()) + " puts, at " + result.rate()
+                + " of " + target + " puts a second");
+        return isEnough ? 0 : 1;
     }
 
     private int runCanaries() throws IOException {

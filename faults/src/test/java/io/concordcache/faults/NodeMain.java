@@ -13,10 +13,12 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterStatus;
+import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreException;
@@ -234,6 +236,7 @@ final class NodeMain {
                     Skew.set(Long.parseLong(words[2]));
                     yield "ok";
                 }
+                case "alter" -> alter(words[2], Long.parseLong(words[3]));
                 case "destroy" -> destroy(words[2]);
                 case "fill" -> fill(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
                 case "burst" -> burst(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
@@ -394,11 +397,22 @@ final class NodeMain {
                         .toList()));
     }
 
+    /** Gives new entries a TTL that updates keep. A bound would let the memory budget evict entries. */
+    private String alter(String name, long days) {
+        ExpiryRule rule = new ExpiryRule(Expiry.after(TimeUnit.DAYS.toMillis(days)), Expiry.UNCHANGED, Expiry.UNCHANGED);
+        var unused = Definitions.change(
+                store,
+                name,
+                now -> new CacheDefinition(name, rule, now.maxEntries(), now.maxBytes(), now.attributes()),
+                arguments::session);
+        return "ok";
+    }
+
     private String destroy(String name) {
         caches.forget(name); // first: if this node is unavailable, another one destroys the cache
         CacheInfo info = store.cache(name);
         if (info != null) {
-            var unused = store.execute(new Command.DestroyCache(info.id()));
+            var unused = Definitions.destroy(store, info);
         }
         return "ok";
     }

@@ -16,6 +16,8 @@ final class OperationMix {
         NEAR(8),
         /** Operations through the JCache API. */
         JCACHE(8),
+        /** Keys that are always written together through the JCache API. */
+        BULK(4),
         /** Large values, written only during certain faults. */
         LARGE(4),
         /** Keys that stay in a near cache throughout a {@link ClientFault}, in batches of this size. */
@@ -40,6 +42,8 @@ final class OperationMix {
     /** Selects the actions of a worker. */
     enum Profile {
         ORDINARY,
+        /** Adds the bulk calls of JCache, which releases up to 0.4.0 do not keep atomic on an altered cache. */
+        WITH_BULK,
         /** All generations share a partitioned cache, so it is never cleared. */
         PARTITIONED,
         LEASED_READS,
@@ -81,7 +85,9 @@ final class OperationMix {
         JCACHE_REMOVE(Group.JCACHE, 1),
         JCACHE_REPLACE(Group.JCACHE, 2),
         /** An entry processor that replaces the value. */
-        JCACHE_INVOKE(Group.JCACHE, 4);
+        JCACHE_INVOKE(Group.JCACHE, 4),
+        JCACHE_GET_ALL(Group.BULK, 0),
+        JCACHE_PUT_ALL(Group.BULK, 0);
 
         private final Group group;
         private final int weight;
@@ -109,6 +115,7 @@ final class OperationMix {
     record Step(Action action, int slot, long ttlMillis) {}
 
     private static final Action[] ACTIONS = Action.values();
+    private static final int BULK_WEIGHT = 2;
     private static final int LEASED_BURST = 16;
     private static final long SHORTEST_TTL_MILLIS = 200;
     private static final long LONGEST_TTL_MILLIS = 2_000;
@@ -137,6 +144,7 @@ final class OperationMix {
     private int weight(Action action) {
         return switch (profile) {
             case ORDINARY -> action.weight;
+            case WITH_BULK -> action.group == Group.BULK ? BULK_WEIGHT : action.weight;
             case PARTITIONED ->
                 action == Action.CLEAR ? 0 : action == Action.NEAR_PUT ? 3 * action.weight : action.weight;
             case LEASED_READS -> action == Action.LEASED_GET ? 1 : 0;
@@ -157,7 +165,7 @@ final class OperationMix {
             drawn -= weight(ACTIONS[i]);
             i++;
         }
-        int slots = ACTIONS[i].group.slots;
+        int slots = ACTIONS[i].group == Group.BULK ? 1 : ACTIONS[i].group.slots; // the first counts for all
         return new Step(
                 ACTIONS[i],
                 profile == Profile.ONE_KEY_READS ? worker % slots : random.nextInt(slots),

@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -262,6 +263,8 @@ final class Worker implements Runnable {
                 case JCACHE_REMOVE -> jcacheRemove(key);
                 case JCACHE_REPLACE -> jcacheReplace(key);
                 case JCACHE_INVOKE -> jcacheInvoke(key);
+                case JCACHE_GET_ALL -> jcacheGetAll(key);
+                case JCACHE_PUT_ALL -> jcachePutAll(key);
             }
         } catch (StepAbortedException e) {
             // it is in the journal
@@ -620,6 +623,43 @@ final class Worker implements Runnable {
                 },
                 key);
         journal.done(List.of(put.ended(System.nanoTime(), done ? Op.Outcome.OK : Op.Outcome.FAILED)));
+    }
+
+    /** JCache returns no log index to order bulk calls by. So each writes one value to all keys, and a reader must see one value. */
+    private void jcachePutAll(Key key) {
+        Cache<String, String> cache = jcache(key);
+        String value = nextValue();
+        long began = System.nanoTime();
+        Map<String, String> entries = new HashMap<>();
+        List<Op> puts = new ArrayList<>();
+        for (Key each : all(key)) {
+            entries.put(each.name(), value);
+            puts.add(Op.begun(session, Op.Kind.PUT, each.name(), began).with("value", value));
+        }
+        long ended = change(
+                puts,
+                () -> {
+                    cache.putAll(entries);
+                    return System.nanoTime();
+                },
+                key);
+        journal.done(puts.stream().map(put -> put.ended(ended, Op.Outcome.OK)).toList());
+    }
+
+    private void jcacheGetAll(Key key) {
+        Cache<String, String> cache = jcache(key);
+        List<String> names = all(key).stream().map(Key::name).toList();
+        long began = System.nanoTime();
+        Map<String, String> found = call(began, () -> cache.getAll(Set.copyOf(names)), this::readFailed);
+        long ended = System.nanoTime();
+        journal.done(names.stream()
+                .map(name -> Op.begun(session, Op.Kind.GET, name, began)
+                        .ended(ended, Op.Outcome.OK)
+                        .with("found", found.getOrDefault(name, "")))
+                .toList());
+        if (names.stream().map(found::get).distinct().count() > 1) {
+            journal.violation("getAll saw a part of a putAll: " + found);
+        }
     }
 
     private void jcacheRemove(Key key) {

@@ -64,13 +64,18 @@ final class ServerProcesses implements AutoCloseable {
 
     /** Starts a server with these options instead of the topology's. */
     ServerHandle start(Member member, List<Member> seeds, List<String> options) throws IOException {
+        List<String> all = new ArrayList<>(List.of("--operation-timeout=3s", "--snapshot-entries=200"));
+        all.addAll(options);
+        return startWithDefaults(member, seeds, all);
+    }
+
+    /** The same with the default timeout and snapshot interval. */
+    ServerHandle startWithDefaults(Member member, List<Member> seeds, List<String> options) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(
                 "server",
                 "--members=" + seeds.stream().map(Member::toString).collect(Collectors.joining(",")),
                 "--member=" + (seeds.contains(member) ? member.name() : member),
-                "--admin=" + AdminClient.addressOf(member),
-                "--operation-timeout=3s",
-                "--snapshot-entries=200"));
+                "--admin=" + AdminClient.addressOf(member)));
         arguments.addAll(options);
         Path log = log(member.name(), arguments);
         long offset = Files.size(log);

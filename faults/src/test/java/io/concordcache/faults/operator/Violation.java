@@ -8,6 +8,8 @@ record Violation(Invariant invariant, String evidence) {
         LINEARIZABLE("stale read or lost write"),
         DATA_KEPT("data deleted"),
         READINESS("falsely ready"),
+        EVENTS_ONCE("lost, late or repeated event"),
+        NO_GAP("listener did not resume"),
         PROGRESS("stuck");
 
         private final String label;

@@ -7,5 +7,7 @@
  *
  * <p>With shards, a {@code ShardRun} has a {@code ShardOperator} perform procedures on a {@code ShardDeployment}, and a
  * {@code ShardSupervisor} checks them with Java clients.
+ *
+ * <p>A {@code ListenerRun} checks the events that JCache listeners receive during restarts and pauses.
  */
 package io.concordcache.faults.operator;
