@@ -1,6 +1,7 @@
 package io.concordcache.raft.shard.route;
 
 import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.SlotArrival;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.store.ChangeListener;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * previous owner's release has been delivered. Has no clock or thread. Not thread-safe.
  */
 final class ChangeMerger {
+    private static final int CHANGE_OVERHEAD = 160;
+
     private static final class Source {
         private final Deque<Change> held = new ArrayDeque<>();
         private boolean started;
@@ -28,6 +31,7 @@ final class ChangeMerger {
     private final long cacheId;
     private final ChangeListener listener;
     private final Map<Long, Source> sources = new TreeMap<>();
+    private long heldBytes;
 
     ChangeMerger(long cacheId, ChangeListener listener) {
         this.cacheId = cacheId;
@@ -48,7 +52,21 @@ final class ChangeMerger {
 
     void changed(long shardId, Change change) {
         source(shardId).held.add(change);
+        heldBytes += size(change);
         deliver();
+    }
+
+    /** Returns the approximate heap use of the changes that wait. */
+    long heldBytes() {
+        return heldBytes;
+    }
+
+    private static long size(Change change) {
+        return CHANGE_OVERHEAD + change.key().length() + size(change.before()) + size(change.after());
+    }
+
+    private static long size(@Nullable Entry entry) {
+        return entry == null ? 0 : entry.value().length();
     }
 
     /** Returns the first change that waits for another shard; null if there is none. */
@@ -97,6 +115,7 @@ final class ChangeMerger {
     }
 
     private void deliver(long shardId, Source source, Change change) {
+        heldBytes -= size(change);
         Change.Kind kind = change.kind();
         if (kind == Change.Kind.SLOTS_RELEASED) {
             source.lastRelease = Math.max(source.lastRelease, change.stamp());

@@ -3,10 +3,12 @@ package io.concordcache.raft.shard.route;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardState;
+import io.concordcache.raft.core.SlotArrival;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.Subscriptions;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +28,14 @@ final class MergedFeed implements CacheStore.Subscription {
     /** How long changes wait for another shard's, and a new subscription for a shard; then the listener is told what it missed. */
     private static final long WAIT_MILLIS = 1_500;
 
+    /** Changes wait this long, which covers a failover or a pause, unless they hold up a write or exceed {@link #MAX_HELD_BYTES}. */
+    private static final long LONG_WAIT_MILLIS = 15_000;
+
+    private static final long MAX_HELD_BYTES = 8 << 20;
+
+    /** Waits are counted in steps, so that a pause of this JVM does not use them up. */
+    private static final long STEP_MILLIS = 250;
+
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final CompletableFuture<Void> NOTHING_HELD = CompletableFuture.completedFuture(null);
 
@@ -33,6 +43,7 @@ final class MergedFeed implements CacheStore.Subscription {
     private final ChangeListener listener;
     private final boolean isAwaited;
     private final boolean needsValues;
+    private final boolean needsHistory;
     private final boolean needsEvictedKeys;
     /** The kinds that the merger needs, and those of the listener. */
     private final Set<Change.Kind> kinds =
@@ -44,6 +55,7 @@ final class MergedFeed implements CacheStore.Subscription {
     private final Map<ShardConnection, Optional<CacheStore.Subscription>> subscriptions = new ConcurrentHashMap<>();
 
     private volatile CompletableFuture<Void> released = NOTHING_HELD;
+    private volatile boolean holdsUpWrite;
     private volatile boolean opened;
     private volatile boolean closed;
 
@@ -57,6 +69,7 @@ final class MergedFeed implements CacheStore.Subscription {
         this.listener = listener;
         this.isAwaited = listener.isAwaited();
         this.needsValues = listener.needsValues();
+        this.needsHistory = Subscriptions.needsHistory(listener);
         this.needsEvictedKeys = listener.needsEvictedKeys();
         kinds.addAll(listener.kinds());
         this.onClose = onClose;
@@ -217,15 +230,31 @@ final class MergedFeed implements CacheStore.Subscription {
         if (held == null) {
             released.complete(null);
         } else if (!held.equals(timed)) {
-            released = released.isDone() ? new CompletableFuture<>() : released;
-            CompletableFuture.delayedExecutor(WAIT_MILLIS, TimeUnit.MILLISECONDS, this::execute)
-                    .execute(() -> giveUp(held));
+            if (released.isDone()) {
+                holdsUpWrite = false;
+                released = new CompletableFuture<>();
+            }
+            checkLater(held, 0);
         }
         timed = held;
     }
 
-    private synchronized void giveUp(Change held) {
-        if (!closed && held.equals(timed)) {
+    private void checkLater(Change held, long waitedMillis) {
+        CompletableFuture.delayedExecutor(STEP_MILLIS, TimeUnit.MILLISECONDS, this::execute)
+                .execute(() -> giveUpIfDue(held, waitedMillis + STEP_MILLIS));
+    }
+
+    private synchronized void giveUpIfDue(Change held, long waitedMillis) {
+        if (closed || !held.equals(timed)) {
+            return;
+        }
+        boolean mayWaitLong = needsHistory
+                && !holdsUpWrite
+                && merger.heldBytes() <= MAX_HELD_BYTES
+                && subscribedBefore.contains(SlotArrival.of(held).source());
+        if (waitedMillis < (mayWaitLong ? LONG_WAIT_MILLIS : WAIT_MILLIS)) {
+            checkLater(held, waitedMillis);
+        } else {
             merger.skipAwaited();
             watchHeld();
         }
@@ -233,7 +262,11 @@ final class MergedFeed implements CacheStore.Subscription {
 
     /** Completes when the listener has received the changes that are held now, if writes wait for it. */
     CompletableFuture<Void> delivered() {
-        return isAwaited ? released : NOTHING_HELD;
+        CompletableFuture<Void> delivered = isAwaited ? released : NOTHING_HELD;
+        if (!delivered.isDone()) {
+            holdsUpWrite = true;
+        }
+        return delivered;
     }
 
     @Override

@@ -111,7 +111,8 @@ final class WriteCost {
     }
 
     private void add(Command.Write write) {
-        if (write.then() instanceof Mutation.Put put && !put.expiry().equals(Expiry.after(0))) {
+        if (write.then() instanceof Mutation.Put put
+                && (put.hasTwoTtls() || !put.expiry().equals(Expiry.after(0)))) {
             store(write.cacheId(), write.key(), put.value(), write.when());
         } else if (write.then() instanceof Mutation.Remove) {
             // So that a batch can move an entry to another key.

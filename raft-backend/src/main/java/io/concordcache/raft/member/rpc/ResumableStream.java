@@ -1,7 +1,9 @@
 package io.concordcache.raft.member.rpc;
 
+import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.link.ResponseMapper;
+import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.history.ChangeHistory;
 import io.concordcache.raft.ratis.link.StreamSink;
 import io.concordcache.raft.store.StoreException;
@@ -23,6 +25,8 @@ import java.util.function.LongSupplier;
  * other members what the local history lacks. Thread-safe.
  */
 final class ResumableStream implements ChangeHistory.Reader {
+    private static final RateLimitedLogger GAPS = new RateLimitedLogger(Log.of(ResumableStream.class));
+
     /**
      * What the streams of a member share.
      *
@@ -61,6 +65,12 @@ final class ResumableStream implements ChangeHistory.Reader {
         ChangeCursor after = request.after();
         missed = after != null && !context.history.isInLog(after);
         cursor = after == null || missed ? context.history.end() : after;
+        if (after != null && missed) {
+            GAPS.warn(
+                    "A listener of cache {} cannot resume after log entry {}, because the log was replaced or rolled back",
+                    cacheId,
+                    after.index());
+        }
     }
 
     @Override
@@ -126,9 +136,16 @@ final class ResumableStream implements ChangeHistory.Reader {
 
     private synchronized void fetched(Response response) {
         isFetching = false;
+        if (ended) {
+            return;
+        }
         if (response instanceof Response.ChangePage page) {
             forward(page);
         } else {
+            GAPS.warn(
+                    "A listener of cache {} misses changes after log entry {}, because no reachable member has them",
+                    cacheId,
+                    cursor.index());
             missed = true;
             // At once, because the floor of a full history moves with each log entry.
             forward(context.history.readOldest(cacheId));

@@ -90,6 +90,7 @@ public final class ResumableStreams {
         ChangeCursor after = request.after();
         if (after != null && !history.isInLog(after)) {
             consistency.awaitReady(ReadLevel.LINEARIZABLE); // tells a lagging member from a log that went back
+            consistency.awaitReady(ReadLevel.EVENTUAL); // a member that has stopped meanwhile records nothing
         }
         ResumableStream stream = new ResumableStream(request, sink, filter.kinds(), context);
         CacheStore.Subscription reading = history.add(request.cacheId(), stream);
