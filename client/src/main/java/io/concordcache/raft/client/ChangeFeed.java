@@ -126,6 +126,9 @@ final class ChangeFeed implements CacheStore.Subscription {
     /** The position after the delivered changes; null if it is unknown. */
     private @Nullable ChangeCursor cursor;
 
+    /** Whether the current stream continues an earlier one, and has reported no gap. */
+    private boolean isSeamless;
+
     private long deliveredStamp;
     /** A lagging member repeats the changes up to this timestamp, unless the stream resumes at a cursor. */
     private long repeatedUpTo;
@@ -195,6 +198,7 @@ final class ChangeFeed implements CacheStore.Subscription {
         logGeneration = servers.logGeneration();
         Member asked = servers.current();
         member = asked;
+        isSeamless = cursor != null;
         unansweredSince = System.nanoTime();
         long streamId = ThreadLocalRandom.current().nextLong();
         stream = context.channels.subscribe(
@@ -340,6 +344,7 @@ final class ChangeFeed implements CacheStore.Subscription {
         isRejected = false;
         interruptedBefore = false;
         if (missed) {
+            isSeamless = false;
             listener.missed();
         }
         if (near != null) {
@@ -429,7 +434,11 @@ final class ChangeFeed implements CacheStore.Subscription {
         repeatedUpTo = 0;
         logGeneration = servers.logGeneration();
         ResponseStream old = stream;
-        if (!ended && old != null && member != null && !servers.isAdvertised(member)) {
+        // A member whose clock is behind repeats the timestamps of the lost log, and so may accept its cursor.
+        if (isSeamless || source == null) {
+            cursor = null;
+        }
+        if (!ended && old != null && member != null && (isSeamless || !servers.isAdvertised(member))) {
             stream = null;
             delivered.advanceTo(-1);
             if (near != null) {
