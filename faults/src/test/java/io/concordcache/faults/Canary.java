@@ -20,8 +20,8 @@ import net.bytebuddy.jar.asm.Type;
 
 /**
  * A deliberate bug that the checks must detect. An agent removes a safeguard from the product: it stubs out methods
- * (which then return true, null or {@code Long.MAX_VALUE}), removes single calls, field writes and comparisons, or
- * makes a method ignore I/O errors.
+ * (which then return true, null or {@code Long.MAX_VALUE}), removes single calls, field writes and comparisons, makes
+ * a method ignore I/O errors, or advances a cursor.
  */
 public enum Canary {
     NONE(Map.of(), CanaryScenario.noFault(ReadLeaseOption.SHORT)),
@@ -76,7 +76,15 @@ public enum Canary {
             Map.of(
                     "io/concordcache/raft/member/read/ReadConsistency",
                     List.of("isSuspended/mayBeRolledBack", "isSuspended/isSuspended")),
-            new RollbackTrial());
+            new RollbackTrial()),
+    /** A client's listener resumes one log entry late. The member accepts that even at the end of its log. */
+    LATE_RESUME(
+            Map.of(
+                    "io/concordcache/raft/client/ChangeFeed",
+                    List.of("open/cursor+1"),
+                    "io/concordcache/raft/member/history/ChangeHistory",
+                    List.of("isInLog")),
+            new LateResumeTrial());
 
     private final Map<String, List<String>> guards;
     private final CanaryTrial scenario;
@@ -90,7 +98,8 @@ public enum Canary {
      * Returns the methods to stub out, by class. {@code METHOD/NAME} removes only the calls to the method NAME, or
      * the writes to the field NAME, within METHOD. A removed call of a boolean method yields false.
      * {@code METHOD/IOException} makes a void method return instead of throwing that exception. {@code METHOD/==} makes
-     * all objects that the method compares identical.
+     * all objects that the method compares identical. {@code METHOD/NAME+1} adds one log entry to the cursor that the method
+     * reads from the field NAME.
      */
     Map<String, List<String>> guards() {
         return guards;
@@ -236,6 +245,10 @@ public enum Canary {
         public void visitFieldInsn(int opcode, String owner, String name, String type) {
             if (opcode != Opcodes.PUTFIELD || !isLeftOut(name)) {
                 super.visitFieldInsn(opcode, owner, name, type);
+                if (opcode == Opcodes.GETFIELD && isLeftOut(name + "+1")) {
+                    String trial = Type.getInternalName(LateResumeTrial.class);
+                    super.visitMethodInsn(Opcodes.INVOKESTATIC, trial, "skipEntry", "(" + type + ")" + type, false);
+                }
                 return;
             }
             drop(Type.getType(type));

@@ -10,7 +10,7 @@ public enum ListenerFault {
     ROLLING_RESTART,
     KILL_LEADER,
     PAUSE_LEADER,
-    /** The server that a client uses is paused. */
+    /** The server that a client uses is paused as a follower, so that writes continue. */
     PAUSE_SERVER,
     /** The client that only listens is paused. */
     PAUSE_CLIENT;

@@ -83,9 +83,10 @@ public final class ListenerRun {
         ServerLauncher launcher = new ServerLauncher(
                 Path.of(System.getProperty("faults.server")),
                 output.resolve("temporary"),
-                JVM_OPTIONS + " " + String.join(" ", settings.jvmOptions));
+                JVM_OPTIONS + " -XX:SharedArchiveFile=classes.jsa " + String.join(" ", settings.jvmOptions));
         try (PortRange ports = PortRange.reserve();
                 ServerProcesses servers = new ServerProcesses(launcher, Topology.FIXED_DISK, output)) {
+            launcher.archiveClasses();
             return new ListenerRun(settings, servers, ports, output).run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -179,10 +180,15 @@ public final class ListenerRun {
             case PAUSE_LEADER -> pause(awaitReady());
             case PAUSE_SERVER -> {
                 String address = ask(random.nextBoolean() ? Role.WRITER : Role.OBSERVER, "server");
-                yield pause(members.stream()
+                Member server = members.stream()
                         .filter(member -> member.address().equals(address))
                         .findFirst()
-                        .orElseThrow());
+                        .orElseThrow();
+                if (server.equals(awaitReady())) {
+                    var unused = new AdminClient(server).send("POST", "/v1/leader", "{}"); // or it pauses as the leader
+                    Thread.sleep(REST_MILLIS);
+                }
+                yield pause(server);
             }
             case PAUSE_CLIENT -> {
                 clients.get(Role.OBSERVER).signal("STOP");
