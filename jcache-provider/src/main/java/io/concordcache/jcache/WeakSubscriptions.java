@@ -120,7 +120,9 @@ final class WeakSubscriptions {
         }
 
         @Override
-        public boolean isAwaited() {
+        public boolean isBacklogged() { HeldListener held = listener.get(); return held != null && held.listener.isBacklogged(); }
+
+@Override public boolean isAwaited() {
             return isAwaited;
         }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.store.EventGaps;
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.StoreHolder;
 import java.io.IOException;
 import java.io.ObjectInputStream;
@@ -11,13 +12,20 @@ import java.io.Serializable;
 import java.net.URI;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.cache.Cache;
+import javax.cache.CacheManager;
 import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
 import javax.cache.configuration.MutableConfiguration;
 import javax.cache.event.CacheEntryCreatedListener;
 import javax.cache.event.CacheEntryEvent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,4 +86,39 @@ import org.junit.jupiter.params.provider.ValueSource;
   await().untilAsserted(() -> assertThat(heard).containsExactly(1, 2, GAP, 4));
   assertThat(cache.unwrap(ConcordCache.class).eventGaps()).isOne();
  }
+
+@Test void aGapIsRepeatedUntilItsHandlerMeetsNoOutage() {
+ Cache<Object, Object> cache = manager.createCache(name, new MutableConfiguration<>());
+ AtomicInteger calls = new AtomicInteger();
+ class Rereading implements CacheEntryCreatedListener<Object, Object>, CacheEventGapListener {
+  @Override public void onCreated(Iterable<CacheEntryEvent<?, ?>> events) {}
+
+  @Override public void onGap(Cache<?, ?> source) { if (calls.incrementAndGet() == 1) { throw new CacheUnavailableException("no quorum", new IOException()); } }
+ }
+ cache.registerCacheEntryListener(new MutableCacheEntryListenerConfiguration<>(() -> new Rereading(), null, false, false));
+
+ cache.put(1, new Unreadable());
+
+ await().untilAsserted(() -> assertThat(calls).hasValue(2));
+ assertThat(cache.unwrap(ConcordCache.class).eventGaps()).isOne();
+}
+
+@Test @Tag("slow") void aClientReceivesABulkOperationLargerThanItsMemory() throws IOException {
+ String address = RolesFixture.freeAddresses().get(0);
+ try (CacheManager server = manager("concord:local?members=" + address); CacheManager client = manager("concord://" + address + "?memory.max=4MB")) {
+  MemoryBudget memory = client.unwrap(StoreHolder.class).store().memory();
+  LongAccumulator peak = new LongAccumulator(Math::max, 0);
+  Cache<Object, Object> cache = server.createCache(name, new MutableConfiguration<>());
+  Cache<Object, Object> slow = server.createCache("work", new MutableConfiguration<>());
+  List<Object> heard = listen(client.getCache(name), false, () -> { peak.accumulate(memory.use().bufferBytes()); IntStream.range(0, 10).forEach(i -> slow.put(i, i)); });
+  byte[] value = new byte[40_000];
+  new Random(1).nextBytes(value);
+
+  cache.putAll(IntStream.range(0, 400).boxed().collect(Collectors.toMap(key -> key, key -> value)));
+
+  await().atMost(java.time.Duration.ofSeconds(50)).until(() -> heard.size() == 400 || heard.contains(GAP));
+  assertThat(heard).doesNotContain(GAP);
+  assertThat(peak.get()).isLessThan(memory.maxBytes());
+ }
+}
 }

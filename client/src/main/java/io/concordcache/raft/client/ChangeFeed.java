@@ -54,7 +54,8 @@ final class ChangeFeed implements CacheStore.Subscription {
     /** The delay between reconnect attempts in an outage; there is one feed per open cache. */
     private static final long OUTAGE_PAUSE_MILLIS = 200;
 
-    private static final long REJECTED_PAUSE_MILLIS = 2000;
+    private static final long BACKLOG_PAUSE_MILLIS = 10;
+private static final long REJECTED_PAUSE_MILLIS = 2000;
 
     /**
      * What the feeds of a client share.
@@ -100,7 +101,10 @@ final class ChangeFeed implements CacheStore.Subscription {
     /** The log index that a write or a probe waits for. */
     private final AtomicLong wanted = new AtomicLong();
 
-    // The member was asked to report every log entry up to this index and this time
+    // The highest index that a write has waited for, and since when some write has been waiting
+private volatile long awaitedIndex; private volatile long awaitedSinceNanos;
+
+// The member was asked to report every log entry up to this index and this time
     private volatile long reportsUpTo;
     private volatile long reportsUntilNanos = System.nanoTime();
 
@@ -218,7 +222,8 @@ final class ChangeFeed implements CacheStore.Subscription {
 
     CompletableFuture<Long> await(long index) {
         if (delivered.get() < index) {
-            wanted.accumulateAndGet(index, Math::max);
+            if (delivered.get() >= awaitedIndex) { awaitedSinceNanos = System.nanoTime(); }
+awaitedIndex = wanted.accumulateAndGet(index, Math::max);
             followLog(WRITE_PROGRESS_NANOS);
         }
         return delivered.await(index);
@@ -369,8 +374,20 @@ final class ChangeFeed implements CacheStore.Subscription {
             requestProgress();
         }
         opened.complete(null);
-        from.stream.request(1);
-    }
+        requestPage(from.stream); }
+
+/** Leaves the changes in the member's history while the listener catches up. A write that waits for this feed is not held up for long. */
+private void requestPage(ResponseStream from) {
+ long now = System.nanoTime();
+ boolean isWaitedFor = delivered.get() < awaitedIndex && now - awaitedSinceNanos > context.maxLagNanos / 2;
+ if (!isResumable || isWaitedFor || !from.equals(stream) || !listener.isBacklogged()) { from.request(1); return; }
+ isWithinEntry = true; // the lag is not the member's
+ try {
+  var unused = context.scheduler.schedule(() -> requestPage(from), BACKLOG_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+ } catch (RejectedExecutionException e) {
+  // the store is closing
+ }
+}
 
     /**
      * A revoked role may be granted again, so an open listener keeps reconnecting, and a near cache resubscribes on its next read.

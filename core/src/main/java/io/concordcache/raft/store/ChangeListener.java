@@ -10,7 +10,7 @@ public interface ChangeListener {
     void changed(Change change);
 
     /**
-     * Called when changes were missed because this node installed a snapshot or lost its connection. A listener that
+     * Called when changes may have been missed, because no member has their history or the store was rolled back. A listener that
      * caches entries must invalidate them.
      */
     default void missed() {}
@@ -48,4 +48,7 @@ public interface ChangeListener {
     default Set<Change.Kind> kinds() {
         return EnumSet.allOf(Change.Kind.class);
     }
+
+/** Returns whether the listener's own queue is nearly full but draining, so that a client should request no more changes yet. Called from any thread. */
+default boolean isBacklogged() { return false; }
 }

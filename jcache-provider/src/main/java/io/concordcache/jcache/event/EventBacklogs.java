@@ -2,7 +2,9 @@ package io.concordcache.jcache.event;
 
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.MemoryBudget;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class EventBacklogs {
     /** The heap overhead in bytes of a queued change or event, excluding its key and values. */
 static final int EVENT_OVERHEAD = 160;
+
+private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
 private final MemoryBudget memory;
 
@@ -34,7 +38,7 @@ static long length(@Nullable Entry entry) { return entry == null ? 0 : entry.val
 /** The undelivered events of one cache. */
     final class Backlog {
         private long bytes;
-        private long lastStamp;
+        private long drainedNanos; private long lastStamp;
         private boolean lastAdmitted = true;
         private long operationBytes;
         private long decodedStamp;
@@ -48,7 +52,7 @@ static long length(@Nullable Entry entry) { return entry == null ? 0 : entry.val
 
         private boolean closed;
 
-        /** Counts a change, unless it is to be dropped. The changes of one operation are admitted or dropped together. */
+        /** Counts a change, unless it is to be dropped. The changes of one operation are admitted or dropped together, unless they would fill the heap. */
         boolean admit(Change change, long size) {
             synchronized (EventBacklogs.this) {
                 if (change.stamp() != lastStamp) {
@@ -56,7 +60,8 @@ static long length(@Nullable Entry entry) { return entry == null ? 0 : entry.val
                     operationBytes = 0;
                     lastAdmitted = !isOverLimit();
                 }
-                if (!lastAdmitted) {
+                lastAdmitted &= bytes <= Math.max(memory.maxBytes(), JvmHeap.maxBytes() / 4);
+if (!lastAdmitted) {
                     return false;
                 }
                 add(size);
@@ -77,7 +82,11 @@ static long length(@Nullable Entry entry) { return entry == null ? 0 : entry.val
             }
         }
 
-        private boolean isOverLimit() {
+        boolean isDrainingNearLimit() { synchronized (EventBacklogs.this) {
+ return bytes > memory.spareBytes() / (2L * Math.max(1, nonEmpty)) && System.nanoTime() - drainedNanos < STALL_NANOS;
+} }
+
+private boolean isOverLimit() {
             if (bytes <= largestOperationBytes) {
                 return false;
             }
@@ -91,7 +100,8 @@ static long length(@Nullable Entry entry) { return entry == null ? 0 : entry.val
                 if (closed) {
                     return;
                 }
-                nonEmpty -= bytes > 0 ? 1 : 0;
+                if (delta < 0 || bytes == 0) { drainedNanos = System.nanoTime(); }
+nonEmpty -= bytes > 0 ? 1 : 0;
                 bytes += delta;
                 nonEmpty += bytes > 0 ? 1 : 0;
                 largestOperationBytes = bytes > 0 ? largestOperationBytes : 0;

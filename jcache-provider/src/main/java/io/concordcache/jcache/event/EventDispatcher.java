@@ -19,8 +19,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -86,7 +89,12 @@ public final class EventDispatcher<K, V> {
 
     private static final int KEPT_FAILURES = 256;
 
-    /** The asynchronous listeners for which a gap is queued, with no event behind it. */
+    /** The listeners whose gap is due again. */
+private final Queue<ListenerRegistration<K, V>> retriedGaps = new ConcurrentLinkedQueue<>();
+
+private final Set<ListenerRegistration<K, V>> retrying = ConcurrentHashMap.newKeySet();
+
+/** The asynchronous listeners for which a gap is queued, with no event behind it. */
 private final Map<ListenerRegistration<K, V>, Object> queuedGaps = new ConcurrentHashMap<>();
 
     public EventDispatcher(
@@ -153,7 +161,9 @@ private final Map<ListenerRegistration<K, V>, Object> queuedGaps = new Concurren
                 }
 
                 @Override
-                public void missed() { queue.addGap(); deliverSoon();
+                public boolean isBacklogged() { return queue.isBacklogged(); }
+
+@Override public void missed() { queue.addGap(); deliverSoon();
                 }
             });
         } catch (StoreException e) {
@@ -317,7 +327,7 @@ public long gaps() { return queue.gaps(); }
 
     private void deliverQueued() {
         isScheduled.set(false);
-        if (queue.isEmpty() || !delivery.tryEnter()) {
+        if (isIdle() || !delivery.tryEnter()) {
             return; // the lock holder checks the queue again after unlocking
         }
         VirtualMachineError thrown;
@@ -332,7 +342,7 @@ public long gaps() { return queue.gaps(); }
     /** Releases the lock, and schedules delivery of changes that arrived while it was held. */
     private void unlock() {
         delivery.leave();
-        if (!queue.isEmpty()) {
+        if (!isIdle()) {
             deliverSoon();
         }
     }
@@ -345,8 +355,8 @@ public long gaps() { return queue.gaps(); }
 
     /** Delivers the queued changes, and returns the error to throw after unlocking, if any. Guarded by the lock. */
     private @Nullable VirtualMachineError deliver() {
-        fatal = null;
-        for (EventQueue.Item item = queue.poll(); item != null; item = queue.poll()) {
+        fatal = null; for (var due = retriedGaps.poll(); due != null; due = retriedGaps.poll()) { if (retrying.remove(due) && registrations.contains(due)) { deliverGap(due); } }
+for (EventQueue.Item item = queue.poll(); item != null; item = queue.poll()) {
 Change change = item.change();
 if (change == null) { registrations.forEach(this::deliverGap); continue; }
 delivered++;
@@ -402,11 +412,20 @@ queue.countGap(); interested.forEach(this::deliverGap); return;
     private void deliverGap(ListenerRegistration<K, V> to) {
  Object gap = new Object();
  if (to.isSynchronous()) {
-  try { to.deliverGap(source); } catch (VirtualMachineError e) { fatal = e; }
+  try { tellOfGap(to); } catch (VirtualMachineError e) { fatal = e; }
  } else if (queuedGaps.putIfAbsent(to, gap) == null) {
-  asynchronous.execute(() -> { queuedGaps.remove(to, gap); if (registrations.contains(to)) { to.deliverGap(source); } });
+  asynchronous.execute(() -> { queuedGaps.remove(to, gap); if (registrations.contains(to)) { tellOfGap(to); } });
  }
 }
+
+/** A gap often coincides with an outage, in which the listener cannot reread the cache. */
+private void tellOfGap(ListenerRegistration<K, V> to) {
+ if (!to.deliverGap(source) && retrying.add(to)) {
+  CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run).execute(() -> { retriedGaps.add(to); deliverSoon(); });
+ }
+}
+
+private boolean isIdle() { return queue.isEmpty() && retriedGaps.isEmpty(); }
 
 /** Counts an event that waits for asynchronous listeners, and returns the task that releases it. */
     private Runnable countDecoded(ConcordEvent<K, V> event, Change change) {

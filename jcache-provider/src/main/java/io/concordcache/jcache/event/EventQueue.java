@@ -77,7 +77,7 @@ public final class EventQueue {
     public synchronized void addGap() {
         countGap();
         appendGap();
-        LOG.warn("the listeners of cache '{}' may have missed changes: no member has their history (see memory.max), or the cache or its store was replaced", cache);
+        LOG.warn("the listeners of cache '{}' may have missed changes: no member has their history (see memory.max), a server runs 0.4.0, or the cache or its store was replaced", cache);
     }
 
     private void appendGap() {
@@ -95,7 +95,10 @@ public final class EventQueue {
         return gaps.sum();
     }
 
-    boolean isEmpty() {
+    /** See {@link ChangeListener#isBacklogged}. */
+public boolean isBacklogged() { return backlog.isDrainingNearLimit(); }
+
+boolean isEmpty() {
         return items.isEmpty();
     }
 

@@ -1,6 +1,7 @@
 package io.concordcache.jcache.event;
 
 import io.concordcache.jcache.CacheEventGapListener;
+import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.jcache.operation.ExceptionTranslator;
 import io.concordcache.jcache.operation.UserCallback;
 import io.concordcache.jcache.operation.UserCallbackFactory;
@@ -62,14 +63,11 @@ public final class ListenerRegistration<K, V> {
         };
     }
 
-    /** Tells the listener of a gap, if it asks for that. Only a {@link VirtualMachineError} is thrown. */
-void deliverGap(Cache<K, V> source) {
+    /** Tells the listener of a gap, if it asks for that. Returns false if it has met an outage, and must be told again. Only a {@link VirtualMachineError} is thrown. */
+boolean deliverGap(Cache<K, V> source) {
  try {
   listener.run(target -> { if (target instanceof CacheEventGapListener gaps) { gaps.onGap(source); } });
- } catch (Throwable e) {
-  Log.of(EventDispatcher.class).warn("a listener of cache '{}' failed to handle a gap", source.getName(), ExceptionTranslator.userCause(e));
- }
-}
+ } catch (CacheUnavailableException e) { return false; } catch (Throwable e) { Log.of(EventDispatcher.class).warn("a listener of cache '{}' failed to handle a gap", source.getName(), ExceptionTranslator.userCause(e)); } return true; }
 
 /**
  * Passes the event to the listener if the filter accepts it.

@@ -94,7 +94,9 @@ private void deliverQueued() {
 }
 
     @Override
-    public boolean isAwaited() {
+    public boolean isBacklogged() { return queue().isBacklogged(); }
+
+@Override public boolean isAwaited() {
         return false;
     }
 

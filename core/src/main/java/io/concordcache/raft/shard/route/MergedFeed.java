@@ -203,7 +203,9 @@ final class MergedFeed implements CacheStore.Subscription {
             }
 
             @Override
-            public boolean isAwaited() {
+            public boolean isBacklogged() { return listener.isBacklogged(); }
+
+@Override public boolean isAwaited() {
                 return isAwaited;
             }
 
