@@ -33,6 +33,14 @@ class KnownFlagsTest {
     }
 
     @Test
+    void anOlderStateWinsAfterARollback() {
+        assertAfter(new State("true", 6), "true");
+        known.forgetStamps();
+        assertThat(requireNonNull(known.get("dark")).has("true")).isTrue();
+        assertAfter(new State("false", 1), "false");
+    }
+
+    @Test
     void aNewCacheMayHaveLowerStamps() {
         known.cleared(5);
         assertAfter(new State("true", 6), "true");
