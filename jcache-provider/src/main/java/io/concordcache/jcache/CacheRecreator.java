@@ -84,7 +84,7 @@ final class CacheRecreator {
         rollbacks = store.rollbacks();
         id = now;
         subscriptions.resubscribeAll(now);
-        LOG.warn("the cache '{}' was lost because the members restarted without data; it was recreated empty", name);
+        LOG.warn("the cache '{}' was lost because the members restarted without data or with older data; it was recreated empty", name);
         return true;
     }
 

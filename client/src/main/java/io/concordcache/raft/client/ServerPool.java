@@ -152,7 +152,8 @@ final class ServerPool implements LinkHistory.Listener {
     }
 
     private void forgetLog() {
-        LOG.warn("The members {} have restarted with an older state, and lost their newest writes", advertised);
+        LOG.warn("The members {} have restarted with an older state, and lost their newest writes;"
+                + " removed entries may be back, so clear the caches that mirror a database", advertised);
         configurationIndex = -1;
         onNewCluster.run();
     }
