@@ -160,7 +160,7 @@ class AccessExpiryTest extends RolesFixture {
         } finally {
             process.destroyForcibly();
         }
-        assertThat(ttl("k")).isGreaterThan(EXTENDED);
+        awaitExtended("k");
     }
 
     private void assertWrittenTogether() {

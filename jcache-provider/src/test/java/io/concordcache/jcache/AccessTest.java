@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TestCa;
@@ -158,6 +164,10 @@ class AccessTest {
             visits.put("1", "tea");
             assertThat(visits.touch("1", java.time.Duration.ofSeconds(30))).isTrue();
             Cache<String, String> seen = view.getCache("visits", String.class, String.class);
+            CacheStore store = view.unwrap(ConcordCacheManager.class).store();
+            Command forever = new Command.Write(
+                    store.cache("visits").id(), Bytes.EMPTY, Condition.ANY, new Mutation.Extend(Expiry.ETERNAL, 0, 0));
+            assertThatThrownBy(() -> store.execute(forever)).hasMessageContaining("lacks role 'write'");
             assertThat(seen.get("1")).isEqualTo("tea");
             await().untilAsserted(() ->
                     assertThat(visits.remainingTtl("1").orElseThrow()).isGreaterThan(java.time.Duration.ofSeconds(45)));

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the JCache rows of {@code docs/guarantees.md} for each pair of configuration choices. */
+/** Checks the JCache rows of {@code docs/guarantees.md} for each pair of configuration choices. {@code -Dtest.guarantees.only=SHARDS} selects one choice. */
 @Tag("slow")
 @Tag("sampled")
 class GuaranteesTest {
@@ -93,6 +93,7 @@ class GuaranteesTest {
             List.of(Policy.ACCESSED, Altered.TTL, Source.LOADER, Listener.NO_LISTENER, Format.JAVA, Role.READER, Topology.SINGLE),
             List.of(Policy.CUSTOM, Altered.BOUND, Source.LOADER_AND_WRITER, Listener.SYNC, Format.JSON, Role.MEMBER, Topology.SINGLE));
 
+    /** Below level 3, a reader cannot apply a custom policy. */
     private static boolean isValid(List<Enum<?>> row) {
         boolean hasNoRule = row.contains(Policy.CUSTOM) || row.contains(Policy.ETERNAL);
         boolean cannotExtend = row.contains(Topology.LEVEL_1) || row.contains(Topology.LEVEL_2);
@@ -119,8 +120,10 @@ class GuaranteesTest {
                 Format.values(),
                 Role.values(),
                 Topology.values());
+        String only = System.getProperty("test.guarantees.only", ".*");
         return rows.stream()
-                .limit(Math.max(ALWAYS.size(), SampleSize.of("concord.guarantees.cases", rows.size())))
+                .filter(row -> row.stream().anyMatch(choice -> choice.name().matches(only)))
+                .limit(Math.max(ALWAYS.size(), SampleSize.of("test.guarantees.cases", rows.size())))
                 .flatMap(row -> Stream.of(
                         test(row, "single keys", Case::readsSeeEachAcknowledgedWrite),
                         test(row, "bulk", Case::bulkOperationsAreAtomic),
@@ -347,7 +350,8 @@ class GuaranteesTest {
             assertThat(reader.getAll(Set.of("near", "far"))).hasSize(2);
             reader.close();
             if (has(Policy.ACCESSED, Policy.TOUCHED, Policy.CUSTOM)) {
-                Stream.of("near", "far").forEach(key -> assertTtl(key, ttl));
+                // A follower that holds a lease may not have applied an extension yet.
+                eventually(() -> Stream.of("near", "far").forEach(key -> assertTtl(key, ttl)));
             } else {
                 assertTtl("far", SHORT);
             }

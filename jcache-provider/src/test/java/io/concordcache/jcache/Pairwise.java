@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -27,6 +28,8 @@ final class Pairwise {
             }
             all = longer;
         }
+        all = new ArrayList<>(all);
+        Collections.shuffle(all, new Random(1)); // so that ties do not favour the first constants
         List<Candidate> open = all.stream()
                 .filter(isValid)
                 .map(row -> new Candidate(row, pairs(row)))

@@ -106,7 +106,7 @@ public final class AccessExpiry {
         try {
             var unused = client.write(touch(key, version, sent));
         } catch (CacheRejectedException e) {
-            if (!expiry.fallBackToRule(sent, e.getCause()) || expiry.isEvaluatedLocally()) {
+            if (expiry.isEvaluatedLocally() || !expiry.fallBackToRule(sent, e.getCause())) {
                 throw e;
             }
             batcher.reportIfRefused(e.getCause());
@@ -133,7 +133,7 @@ public final class AccessExpiry {
                                     forbiddenTtl = failure == null ? null : ttl;
                                     return extend(key, version, ttl);
                                 }
-                                return failure != null && fallBackToRule(sent, failure) && !expiry.isEvaluatedLocally()
+                                return failure != null && !expiry.isEvaluatedLocally() && fallBackToRule(sent, failure)
                                         ? send(key, version, ttl)
                                         : touched;
                             });

@@ -25,6 +25,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import javax.cache.expiry.EternalExpiryPolicy;
 import org.junit.jupiter.api.Test;
@@ -138,6 +139,22 @@ class ExtensionBatcherTest {
         runNextTask();
         runNextTask();
         assertThat(ttl()).isEqualTo(TTL);
+    }
+
+    @Test
+    void aRefusalIsReported() {
+        open(FeatureLevel.DEFERRED_ACCESS);
+        Queue<String> warnings = new ConcurrentLinkedQueue<>();
+        Logger log = Logger.getLogger(AccessExpiry.class.getName());
+        log.setFilter(line -> !warnings.add(line.getMessage()));
+        try {
+            assertThat(read(KEY)).isTrue();
+            failures.add(new RequestRejectedException(RequestRejectedException.Reason.FORBIDDEN, "no role"));
+            runNextTask();
+        } finally {
+            log.setFilter(null);
+        }
+        assertThat(warnings).singleElement().asString().contains("cache 'c' may expire", "no role");
     }
 
     @Test
