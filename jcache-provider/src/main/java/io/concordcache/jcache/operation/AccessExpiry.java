@@ -76,7 +76,14 @@ public final class AccessExpiry {
         long leftMillis = deadlineMillis - client.nowMillis();
         // This node's clock lags a little, so a deadline that was just set seems too late.
         if (leftMillis - ExtensionBatcher.delayMillis(ttl) > ttl.millis() || ttl.millis() == 0) {
-            shorten(key, version, ttl);
+            try {
+                shorten(key, version, ttl);
+            } catch (CacheRejectedException e) {
+                if (ttl.millis() == 0 || !new PolicyPuts(client, expiry).mayBeProvisional(version, deadlineMillis)) {
+                    throw e;
+                }
+                batcher.reportIfRefused(e.getCause());
+            }
             return;
         }
         if (!isHooked.get() && isHooked.compareAndSet(false, true) && !ExitHook.add(this)) {

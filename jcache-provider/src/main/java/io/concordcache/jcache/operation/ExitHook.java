@@ -1,5 +1,6 @@
 package io.concordcache.jcache.operation;
 
+import io.concordcache.raft.node.DetachedContext;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -19,8 +20,7 @@ final class ExitHook {
     /** Returns false if the JVM is exiting already. */
     static synchronized boolean add(AccessExpiry cache) {
         if (hook == null) {
-            Thread thread = new Thread(null, ExitHook::deliver, "concord-exit", 0, false);
-            thread.setContextClassLoader(null);
+            Thread thread = DetachedContext.thread("concord-exit", ExitHook::deliver);
             try {
                 Runtime.getRuntime().addShutdownHook(thread);
             } catch (IllegalStateException exiting) {

@@ -11,6 +11,7 @@ import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Stamp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,8 +77,20 @@ final class PolicyPuts {
     /** Adds a provisional TTL for a creation, which lasts until its correction, and makes no entry eternal if that fails. */
     Mutation expectingUpdate(Mutation.Put update) {
         return expiry.isEvaluatedLocally() && client.supports(FeatureLevel.EXACT_EXPIRY)
-                ? new Mutation.Put(update.value(), update.expiry(), Expiry.after(2 * client.lockMillis()))
+                ? new Mutation.Put(update.value(), update.expiry(), Expiry.after(provisionalMillis()))
                 : update;
+    }
+
+    private long provisionalMillis() {
+        return 2 * client.lockMillis();
+    }
+
+    /** Returns whether an entry's writer may be about to correct its deadline. */
+    boolean mayBeProvisional(long version, long deadlineMillis) {
+        long end = Stamp.millis(version) + provisionalMillis();
+        return expiry.isEvaluatedLocally()
+                && client.nowMillis() < end
+                && deadlineMillis == (client.supports(FeatureLevel.EXACT_EXPIRY) ? end : Expiry.NEVER);
     }
 
     /** Corrects the TTLs of the puts that met another case than expected. {@code existed} takes an index of the lists. */
