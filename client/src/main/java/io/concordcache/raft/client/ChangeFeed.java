@@ -327,7 +327,7 @@ awaitedIndex = wanted.accumulateAndGet(index, Math::max);
             } else if (page.missed()) {
                 repeatedUpTo = 0; // another log may have an earlier clock
             }
-            reads.clock().observed(page.nowMillis());
+            observeTime(page.nowMillis());
             notifyListener(page.missed() || (interruptedBefore && !isResumed), page.changes(), page.end().index());
             cursor = page.end();
             isWithinEntry = page.end().offset() > 0;
@@ -335,13 +335,17 @@ awaitedIndex = wanted.accumulateAndGet(index, Math::max);
         } else if (response instanceof Response.Changes changes) {
             // A near cache needs repeated changes, because it may load entries from the lagging member.
             repeatedUpTo = near == null ? deliveredStamp : Long.MIN_VALUE;
-            reads.clock().observed(changes.nowMillis());
+            observeTime(changes.nowMillis());
             notifyListener(changes.missed() || interruptedBefore, changes.changes(), changes.index());
             advance(new Source(from, streamId), changes.index());
             if (near != null && !changes.changes().isEmpty()) {
                 dropIfIdle(near, changes.changes().size());
             }
         }
+    }
+
+    private void observeTime(long millis) {
+        var unused = servers.runIfSameLog(logGeneration, () -> reads.clock().observed(millis));
     }
 
     private void notifyListener(boolean missed, List<Change> changes, long index) {

@@ -179,6 +179,7 @@ final class MemberSupervisor implements AutoCloseable {
                 .replicaSupervisor
                 .retire(new StoreUnavailableException(isFinal ? message : message + ". It is rejoining"));
         registrations.listeners().retired();
+        long rollbacksBefore = rollbacks.count();
         MemberLauncher.Handover handover = handover(ended, decision);
         while (!isFinal && !closed) {
             try {
@@ -187,6 +188,9 @@ final class MemberSupervisor implements AutoCloseable {
                 handover = afterFailure(latest);
                 awaitService();
                 registrations.subscriptions().publishMissed();
+                if (rollbacks.count() != rollbacksBefore) {
+                    registrations.listeners().rolledBack();
+                }
                 registrations.listeners().rejoined(latest.components().history::end);
                 return;
             } catch (RuntimeException e) { // only this loop retries

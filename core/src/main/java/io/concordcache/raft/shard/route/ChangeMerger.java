@@ -50,6 +50,13 @@ final class ChangeMerger {
         deliver();
     }
 
+    /** Forgets the timestamps of a shard's lost log; the new log may have an earlier clock. */
+    void rolledBack(long shardId) {
+        Source source = source(shardId);
+        source.lastRelease = Math.max(source.lastRelease, source.skipUpTo);
+        source.skipUpTo = 0;
+    }
+
     void changed(long shardId, Change change) {
         source(shardId).held.add(change);
         heldBytes += size(change);

@@ -159,7 +159,7 @@ final class MergedFeed implements CacheStore.Subscription {
 
     private void subscribe(ShardConnection shard) {
         long shardId = shard.shard().id();
-        CacheStore.Subscription subscription = shard.store().subscribe(router.partitionId(), listenerOf(shardId));
+        CacheStore.Subscription subscription = shard.store().subscribe(router.partitionId(), listenerOf(shardId, shard.store()));
         try {
             ShardState state = shard.store().shardState();
             Partition partition = state.partition(router.partitionId());
@@ -167,6 +167,9 @@ final class MergedFeed implements CacheStore.Subscription {
                 boolean isRenewal = !subscribedBefore.add(shardId);
                 if (opened && (isRenewal || (partition != null && partition.lastGain() != 0))) {
                     listener.missed();
+                }
+                if (isRenewal) {
+                    merger.rolledBack(shardId); // another group may have replaced it
                 }
                 merger.start(shardId, state.stamp());
                 watchHeld();
@@ -181,11 +184,18 @@ final class MergedFeed implements CacheStore.Subscription {
         }
     }
 
-    private ChangeListener listenerOf(long shardId) {
+    private ChangeListener listenerOf(long shardId, CacheStore store) {
         return new ChangeListener() {
+            private long rollbacks = store.rollbacks();
+
             @Override
             public void changed(Change change) {
+                long current = store.rollbacks();
                 synchronized (MergedFeed.this) {
+                    if (current != rollbacks) {
+                        rollbacks = current;
+                        merger.rolledBack(shardId);
+                    }
                     if (!closed) {
                         merger.changed(shardId, change);
                         watchHeld();

@@ -106,6 +106,11 @@ public final class LocalListeners {
         return !to.isAfter(at);
     }
 
+    /** Called before {@link #rejoined} if the log was rolled back, which its timestamps need not show. */
+    public synchronized void rolledBack() {
+        hasMissed = true;
+    }
+
     /** Called when an incarnation has stopped serving. */
     public synchronized void retired() {
         hasMissed = false;

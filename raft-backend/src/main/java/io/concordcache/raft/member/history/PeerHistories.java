@@ -6,16 +6,27 @@ import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the histories of the other members. A member that does not respond or understand counts as having none. Thread-safe. */
+/** Calls the histories of the other members. A member that stays silent, or does not understand, counts as having none. Thread-safe. */
 public final class PeerHistories {
     /** Shorter than a client waits for a stream, so that it does not fail over from one waiting member to the next. */
     private static final Duration TIMEOUT = Duration.ofMillis(1_500);
+
+    /** How long a member that has stopped responding is waited for, if no other has the changes. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final long RETRY_MILLIS = 200;
+
+    /** When each member's calls began to fail. */
+    private final Map<Member, Long> silentSince = new ConcurrentHashMap<>();
 
     private final MemberChannels channels;
     private final Supplier<List<Member>> peers;
@@ -59,11 +70,22 @@ public final class PeerHistories {
                     }
                 })
                 .thenRun(() -> found.complete(new Response.Done()));
-        return found;
+        return found.thenCompose(response -> response instanceof Response.ChangePage || !isAnyAwaited()
+                ? CompletableFuture.completedFuture(response)
+                : new CompletableFuture<Request.ReadChanges>()
+                        .completeOnTimeout(request, RETRY_MILLIS, TimeUnit.MILLISECONDS)
+                        .thenCompose(this::readFromAny));
+    }
+
+    private boolean isAnyAwaited() {
+        long now = System.nanoTime();
+        return silentSince.values().stream().anyMatch(since -> now - since < PATIENCE_NANOS);
     }
 
     private CompletableFuture<Void> callAll(Request request, BiConsumer<Member, Response> onResponse) {
-        return CompletableFuture.allOf(peers.get().stream()
+        List<Member> all = peers.get();
+        silentSince.keySet().retainAll(all);
+        return CompletableFuture.allOf(all.stream()
                 .map(peer -> call(peer, request).thenAccept(response -> onResponse.accept(peer, response)))
                 .toArray(CompletableFuture<?>[]::new));
     }
@@ -71,6 +93,13 @@ public final class PeerHistories {
     private CompletableFuture<Response> call(Member peer, Request request) {
         return CompletableFuture.completedFuture(peer)
                 .thenCompose(asked -> channels.call(asked, request, TIMEOUT)) // throws while the member closes
-                .exceptionally(failure -> new Response.Done());
+                .handle((response, failure) -> {
+                    if (response == null) {
+                        silentSince.putIfAbsent(peer, System.nanoTime());
+                        return new Response.Done();
+                    }
+                    silentSince.remove(peer);
+                    return response;
+                });
     }
 }
