@@ -2,15 +2,19 @@ package io.concordcache.jcache;
 
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.node.DetachedContext;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheStore.Subscription;
 import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +41,7 @@ final class WeakSubscriptions {
     private final class HeldListener implements Subscription {
         private final ChangeListener listener;
         private @Nullable Subscription subscription;
-        private boolean closed;
+        private boolean closed; private long wantedId;
 
         HeldListener(ChangeListener listener) {
             this.listener = listener;
@@ -52,10 +56,12 @@ final class WeakSubscriptions {
             if (closed || subscription == null) {
                 return; // if it has not started yet, it will read the new id
             }
-            subscription.close();
-            try {
+            subscription.close(); subscription = () -> {}; wantedId = cacheId; try {
                 subscription = store.subscribe(cacheId, new WeakListener(this));
-            } catch (StoreException e) {
+            } catch (StoreUnavailableException e) {
+ CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, task -> DetachedContext.thread("concord-resubscribe", task).start()).execute(() -> retry(cacheId));
+ return; // the gap is reported where it ends
+} catch (StoreException e) {
                 LOG.warn(
                         "a listener of cache '{}' could not resubscribe, and receives no events until the cache is reopened",
                         name,
@@ -64,7 +70,9 @@ final class WeakSubscriptions {
             listener.missed();
         }
 
-        void changed(Change change) {
+        private synchronized void retry(long cacheId) { if (wantedId == cacheId) { resubscribe(cacheId); } }
+
+void changed(Change change) {
             if (change.kind() == Change.Kind.DESTROYED) {
                 destroyed = true;
             }

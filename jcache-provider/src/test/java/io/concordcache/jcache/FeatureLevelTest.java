@@ -71,7 +71,7 @@ class FeatureLevelTest {
         Command lock = new Command.SoftLock(new LockId(1, 1), 1, List.of(), List.of(), List.of(prefix), List.of());
 
         assertThat(FeatureLevel.disabledAt(store.featureLevel(cache)))
-                .containsExactly("Hibernate invalidation by role", "Hibernate version checks");
+                .containsExactly("Hibernate invalidation by role", "Hibernate version checks", "rollback detection");
         assertThatThrownBy(() -> store.execute(lock))
                 .isInstanceOfSatisfying(
                         RequestRejectedException.class,

@@ -55,7 +55,7 @@ public final class FeatureLevel {
             disabled.addAll(List.of("soft locks for cache annotations", "batched access expiry", "shard recovery"));
         }
         if (level < PREFIX_LOCKS) {
-            disabled.addAll(List.of("Hibernate invalidation by role", "Hibernate version checks"));
+            disabled.addAll(List.of("Hibernate invalidation by role", "Hibernate version checks", "rollback detection"));
         }
         return List.copyOf(disabled);
     }
