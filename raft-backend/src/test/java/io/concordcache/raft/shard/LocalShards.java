@@ -46,7 +46,7 @@ import java.util.function.Consumer;
 public final class LocalShards implements AutoCloseable {
     /** The methods of a client that send no request. */
     private static final Set<String> LOCAL_METHODS =
-            Set.of("nowMillis", "lastStamp", "loadStamp", "metrics", "memory", "outage", "fatalError", "sqlChanges");
+            Set.of("nowMillis", "lastStamp", "loadStamp", "metrics", "memory", "outage", "fatalError", "sqlChanges", "rollbacks");
 
     private final Map<String, Shard> shards = new ConcurrentHashMap<>();
     private final List<RoutingStore> clients = new ArrayList<>();
