@@ -144,7 +144,7 @@ public record Grants(
 
     /**
      * Returns whether a read may cause this change of a TTL. A member cannot run a custom policy, and may know another amendment than the
-     * reader, so in those cases it accepts any extension. A reader never shortens a TTL by its own choice.
+     * reader, so in those cases it accepts other extensions too. A reader never shortens a TTL by its own choice.
      */
     private static boolean isAccessExpiry(CacheInfo cache, Mutation change) {
         CacheDefinition definition = cache.definition();
@@ -152,9 +152,13 @@ public record Grants(
             return change instanceof Mutation.Extend;
         }
         Expiry onAccess = definition.expiry().onAccess();
-        return !onAccess.equals(Expiry.UNCHANGED)
-                && (Amendment.isIn(definition) || Partition.isPartitionId(cache.id()))
-                && (change instanceof Mutation.Extend || change.equals(new Mutation.Touch(onAccess)));
+        boolean mayDiffer = Amendment.changesRule(definition) || Partition.isPartitionId(cache.id());
+        if (onAccess.equals(Expiry.UNCHANGED) || !(mayDiffer || Amendment.isIn(definition))) {
+            return false;
+        }
+        return change instanceof Mutation.Extend extend
+                ? extend.expiry().equals(onAccess) || (mayDiffer && !extend.expiry().equals(Expiry.ETERNAL))
+                : change.equals(new Mutation.Touch(onAccess));
     }
 
     private final class Check implements Needs {

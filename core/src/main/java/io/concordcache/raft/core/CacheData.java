@@ -175,7 +175,10 @@ final class CacheData {
 
     private boolean isRemovedSince(Bytes key, Condition.NotRemoved seen, long stamp) {
         long seenAt = Math.max(seen.version(), Stamp.next(Stamp.ZERO, Stamp.millis(stamp) - seen.withinMillis()));
-        return owner.isRecordedAfter(key, seen.version() - 1) // eviction and expiry record the version
+        // Eviction and expiry record the entry's version instead of their own time.
+        boolean isEvicted = owner.isRecordedAfter(key, seen.version() - 1) && !owner.isRecordedAfter(key, seen.version());
+        return isEvicted
+                || owner.isRecordedAfter(key, seenAt)
                 || (guard != null && !guard.isNewer(key, seenAt + 1));
     }
 

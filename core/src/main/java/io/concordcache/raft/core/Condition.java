@@ -81,7 +81,7 @@ public sealed interface Condition {
      * Holds if the entry has this version, or is not known to have been removed since it had. Needs {@link FeatureLevel#EXACT_EXPIRY}.
      * {@link #holds} checks only the entry; the cache checks the write history.
      *
-     * @param withinMillis the longest time since the sender saw the version. A clear cannot be told from a load fence, so earlier ones are
+     * @param withinMillis the longest time since the sender saw the version. A removal cannot be told from a load fence, so earlier ones are
      *     ignored
      */
     record NotRemoved(long version, long withinMillis) implements Condition {

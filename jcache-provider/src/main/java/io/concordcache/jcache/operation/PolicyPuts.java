@@ -105,7 +105,7 @@ final class PolicyPuts {
             // Later updates that keep the deadline inherit the provisional one.
             boolean isInherited = !outcome.existed()
                     && ((Mutation.Put) writes.get(i).then()).expiry().equals(Expiry.UNCHANGED);
-            Condition when = isInherited ? Condition.PRESENT : new Condition.VersionIs(outcome.afterVersion());
+            Condition when = isInherited ? notRemoved(outcome.afterVersion()) : new Condition.VersionIs(outcome.afterVersion());
             if (!ttl.equals(Expiry.UNCHANGED)) {
                 corrections.add(write(writes.get(i).key(), when, new Mutation.Touch(ttl)));
             }
@@ -116,6 +116,12 @@ final class PolicyPuts {
             throw new CacheOutcomeUnknownException(
                     "the values are stored, but some may have the wrong TTL; remove their keys: " + e.getMessage(), e);
         }
+    }
+
+    private Condition notRemoved(long version) {
+        return client.supports(FeatureLevel.EXACT_EXPIRY)
+                ? new Condition.NotRemoved(version, provisionalMillis())
+                : Condition.PRESENT;
     }
 
     private Command.Write write(Bytes key, Condition when, Mutation then) {
