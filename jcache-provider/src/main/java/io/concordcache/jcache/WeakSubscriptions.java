@@ -130,6 +130,8 @@ void changed(Change change) {
         @Override
         public boolean isBacklogged() { HeldListener held = listener.get(); return held != null && held.listener.isBacklogged(); }
 
+@Override public boolean isSynchronous() { HeldListener held = listener.get(); return held != null && held.listener.isSynchronous(); }
+
 @Override public boolean isAwaited() {
             return isAwaited;
         }

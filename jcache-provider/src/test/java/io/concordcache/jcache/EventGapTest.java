@@ -115,6 +115,7 @@ import org.junit.jupiter.params.provider.ValueSource;
   new Random(1).nextBytes(value);
 
   cache.putAll(IntStream.range(0, 400).boxed().collect(Collectors.toMap(key -> key, key -> value)));
+client.getCache(name).put(0, "does not wait for the listener");
 
   await().atMost(java.time.Duration.ofSeconds(50)).until(() -> heard.size() == 400 || heard.contains(GAP));
   assertThat(heard).doesNotContain(GAP);

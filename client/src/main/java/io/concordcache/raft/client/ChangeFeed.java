@@ -380,11 +380,17 @@ awaitedIndex = wanted.accumulateAndGet(index, Math::max);
         opened.complete(null);
         requestPage(from.stream); }
 
-/** Leaves the changes in the member's history while the listener catches up. A write that waits for this feed is not held up for long. */
-private void requestPage(ResponseStream from) {
+/** Leaves the changes in the member's history while the listener catches up. Meanwhile writes wait only for a synchronous listener, and not for long. */
+private synchronized void requestPage(ResponseStream from) {
  long now = System.nanoTime();
  boolean isWaitedFor = delivered.get() < awaitedIndex && now - awaitedSinceNanos > context.maxLagNanos / 2;
- if (!isResumable || isWaitedFor || !from.equals(stream) || !listener.isBacklogged()) { from.request(1); return; }
+ boolean isCurrent = from.equals(stream) && !ended;
+boolean isSynchronous = listener.isSynchronous();
+boolean isPaced = isResumable && isCurrent && !(isWaitedFor && isSynchronous) && listener.isBacklogged();
+if (isCurrent && cursor != null) {
+ delivered.advanceTo(isPaced && !isSynchronous ? Long.MAX_VALUE : cursor.index());
+}
+if (!isPaced) { from.request(1); return; }
  isWithinEntry = true; // the lag is not the member's
  try {
   var unused = context.scheduler.schedule(() -> requestPage(from), BACKLOG_PAUSE_MILLIS, TimeUnit.MILLISECONDS);

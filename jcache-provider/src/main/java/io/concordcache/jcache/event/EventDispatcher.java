@@ -163,6 +163,8 @@ private final Map<ListenerRegistration<K, V>, Object> queuedGaps = new Concurren
                 @Override
                 public boolean isBacklogged() { return queue.isBacklogged(); }
 
+@Override public boolean isSynchronous() { return anySynchronous; }
+
 @Override public void missed() { queue.addGap(); deliverSoon();
                 }
             });

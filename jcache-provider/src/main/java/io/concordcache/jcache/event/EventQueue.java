@@ -21,7 +21,7 @@ public final class EventQueue {
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final Item GAP = new Item(null);
 
-    /** @param change null for a gap */
+    /** A change, or a gap if that is null. */
     public record Item(@Nullable Change change) {}
 
     private final String cache;

@@ -121,7 +121,8 @@ public final class AccessExpiry {
         }
     }
 
-    private CompletableFuture<List<Outcome>> send(Bytes key, long version, Expiry ttl) {
+    @SuppressWarnings("FutureReturnValueIgnored") // the nested future is composed
+private CompletableFuture<List<Outcome>> send(Bytes key, long version, Expiry ttl) {
         if (ttl.equals(forbiddenTtl)) {
             return extend(key, version, ttl);
         }

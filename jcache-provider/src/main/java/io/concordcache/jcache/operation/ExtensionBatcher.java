@@ -246,7 +246,7 @@ final class ExtensionBatcher {
             refusals.warn(
                     "entries of cache '{}' may expire while they are read, because the store refused their access expiry: {}",
                     client.cacheName(),
-                    rejected.getMessage());
+                    String.valueOf(rejected.getMessage()));
         }
     }
 

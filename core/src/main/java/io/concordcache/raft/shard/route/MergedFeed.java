@@ -215,6 +215,8 @@ final class MergedFeed implements CacheStore.Subscription {
             @Override
             public boolean isBacklogged() { return listener.isBacklogged(); }
 
+@Override public boolean isSynchronous() { return listener.isSynchronous(); }
+
 @Override public boolean isAwaited() {
                 return isAwaited;
             }
