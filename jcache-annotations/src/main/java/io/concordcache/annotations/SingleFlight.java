@@ -170,19 +170,21 @@ final class SingleFlight {
                 .copy()
                 .orTimeout(once.deadlineMillis(), TimeUnit.MILLISECONDS)
                 // Async, to keep this work off the JDK's single timeout thread.
-                .handleAsync((computed, failure) -> Stages.of(() -> {
-                    if (!leader.result().isDone()) {
-                        return loader.compute();
-                    }
-                    Object cached = loader.lookUp();
-                    if (cached != null) {
-                        return CompletableFuture.completedFuture(cached);
-                    }
-                    boolean isAbandoned = AsyncCompletions.unwrapped(failure) instanceof AbandonedException;
-                    return !isAbandoned && leader.load().hasBegun()
-                            ? leader.result().copy()
-                            : runStage(id, once, loader, waits + 1);
-                }), FollowerThreads.forCaller())
+                .handleAsync(
+                        (computed, failure) -> Stages.of(() -> {
+                            if (!leader.result().isDone()) {
+                                return loader.compute();
+                            }
+                            Object cached = loader.lookUp();
+                            if (cached != null) {
+                                return CompletableFuture.completedFuture(cached);
+                            }
+                            boolean isAbandoned = AsyncCompletions.unwrapped(failure) instanceof AbandonedException;
+                            return !isAbandoned && leader.load().hasBegun()
+                                    ? leader.result().copy()
+                                    : runStage(id, once, loader, waits + 1);
+                        }),
+                        FollowerThreads.forCaller())
                 .thenCompose(stage -> stage);
     }
 

@@ -9,7 +9,7 @@ public interface CacheEventGapListener {
      * events may repeat what that read has seen. Adjacent gaps may be reported as one.
      *
      * <p>Runs on the same threads as the listener's other methods, and never concurrently with them. Its filter is not asked. After a
- * {@link CacheUnavailableException} it is called again a second later; events may come in between. Any other exception is
+     * {@link CacheUnavailableException} it is called again a second later; events may come in between. Any other exception is
      * logged, and fails no cache operation.
      *
      * @param cache the cache with which the listener is registered; not null

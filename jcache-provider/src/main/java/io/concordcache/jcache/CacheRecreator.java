@@ -84,7 +84,9 @@ final class CacheRecreator {
         rollbacks = store.rollbacks();
         id = now;
         subscriptions.resubscribeAll(now);
-        LOG.warn("the cache '{}' was lost because the members restarted without data or with older data; it was recreated empty", name);
+        LOG.warn(
+                "the cache '{}' was lost because the members restarted without data or with older data; it was recreated empty",
+                name);
         return true;
     }
 
@@ -94,6 +96,7 @@ final class CacheRecreator {
                 && successor.id() == successorId
                 && Stream.of(DefinitionTranslator.KEY_TYPE, DefinitionTranslator.VALUE_TYPE)
                         .allMatch(type -> Objects.equals(
-                                successor.definition().attributes().get(type), own.attributes().get(type)));
+                                successor.definition().attributes().get(type),
+                                own.attributes().get(type)));
     }
 }

@@ -537,13 +537,15 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     }
 
     /**
- * Returns how often the listeners of this cache instance may have missed events. Does not block.
- *
- * @see CacheEventGapListener
- */
-public long eventGaps() { return events.gaps(); }
+     * Returns how often the listeners of this cache instance may have missed events. Does not block.
+     *
+     * @see CacheEventGapListener
+     */
+    public long eventGaps() {
+        return events.gaps();
+    }
 
-/** Returns the load statistics of this cache instance. Does not block. */
+    /** Returns the load statistics of this cache instance. Does not block. */
     public LoadStatistics loadStatistics() {
         LoadCounters loads = open.client.loads();
         return new LoadStatistics(loads.refused(), loads.refreshes(), loads.refreshFailures());

@@ -209,9 +209,12 @@ public abstract non-sealed class ForwardingCache<K, V> extends ConcordCache<K, V
     }
 
     @Override
-    public long eventGaps() { return call(cache -> cache.eventGaps()); }
+    public long eventGaps() {
+        return call(cache -> cache.eventGaps());
+    }
 
-@Override public LoadStatistics loadStatistics() {
+    @Override
+    public LoadStatistics loadStatistics() {
         return call(cache -> cache.loadStatistics());
     }
 

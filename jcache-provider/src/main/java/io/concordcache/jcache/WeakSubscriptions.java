@@ -41,7 +41,8 @@ final class WeakSubscriptions {
     private final class HeldListener implements Subscription {
         private final ChangeListener listener;
         private @Nullable Subscription subscription;
-        private boolean closed; private long wantedId;
+        private boolean closed;
+        private long wantedId;
 
         HeldListener(ChangeListener listener) {
             this.listener = listener;
@@ -56,12 +57,20 @@ final class WeakSubscriptions {
             if (closed || subscription == null) {
                 return; // if it has not started yet, it will read the new id
             }
-            subscription.close(); subscription = () -> {}; wantedId = cacheId; try {
+            subscription.close();
+            subscription = () -> {};
+            wantedId = cacheId;
+            try {
                 subscription = store.subscribe(cacheId, new WeakListener(this));
             } catch (StoreUnavailableException e) {
- CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, task -> DetachedContext.thread("concord-resubscribe", task).start()).execute(() -> retry(cacheId));
- return; // the gap is reported where it ends
-} catch (StoreException e) {
+                CompletableFuture.delayedExecutor(
+                                1,
+                                TimeUnit.SECONDS,
+                                task -> DetachedContext.thread("concord-resubscribe", task)
+                                        .start())
+                        .execute(() -> retry(cacheId));
+                return; // the gap is reported where it ends
+            } catch (StoreException e) {
                 LOG.warn(
                         "a listener of cache '{}' could not resubscribe, and receives no events until the cache is reopened",
                         name,
@@ -70,9 +79,13 @@ final class WeakSubscriptions {
             listener.missed();
         }
 
-        private synchronized void retry(long cacheId) { if (wantedId == cacheId) { resubscribe(cacheId); } }
+        private synchronized void retry(long cacheId) {
+            if (wantedId == cacheId) {
+                resubscribe(cacheId);
+            }
+        }
 
-void changed(Change change) {
+        void changed(Change change) {
             if (change.kind() == Change.Kind.DESTROYED) {
                 destroyed = true;
             }
@@ -128,11 +141,19 @@ void changed(Change change) {
         }
 
         @Override
-        public boolean isBacklogged() { HeldListener held = listener.get(); return held != null && held.listener.isBacklogged(); }
+        public boolean isBacklogged() {
+            HeldListener held = listener.get();
+            return held != null && held.listener.isBacklogged();
+        }
 
-@Override public boolean isSynchronous() { HeldListener held = listener.get(); return held != null && held.listener.isSynchronous(); }
+        @Override
+        public boolean isSynchronous() {
+            HeldListener held = listener.get();
+            return held != null && held.listener.isSynchronous();
+        }
 
-@Override public boolean isAwaited() {
+        @Override
+        public boolean isAwaited() {
             return isAwaited;
         }
 

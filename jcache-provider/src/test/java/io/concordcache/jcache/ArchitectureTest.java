@@ -22,7 +22,8 @@ class ArchitectureTest {
             .resideOutsideOfPackage("io.concordcache.jcache")
             .should()
             .dependOnClassesThat()
-            .haveNameMatching("io\\.concordcache\\.jcache\\.(?!Cache\\w+Exception$|ConcordEntry$|CacheEventGapListener$)[A-Z].*");
+            .haveNameMatching(
+                    "io\\.concordcache\\.jcache\\.(?!Cache\\w+Exception$|ConcordEntry$|CacheEventGapListener$)[A-Z].*");
 
     @ArchTest
     static final ArchRule NO_DEPENDENCY_ON_RATIS =

@@ -32,94 +32,129 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A listener learns of each loss, in order with its events. */
-@Timeout(60) class EventGapTest extends JCacheFixture {
- private static final String GAP = "gap";
+@Timeout(60)
+class EventGapTest extends JCacheFixture {
+    private static final String GAP = "gap";
 
- private record Listener(Runnable before, List<Object> heard) implements CacheEntryCreatedListener<Object, Object>, CacheEventGapListener {
-  @Override public void onCreated(Iterable<CacheEntryEvent<?, ?>> events) { before.run(); events.forEach(event -> heard.add(event.getKey())); }
+    private record Listener(Runnable before, List<Object> heard)
+            implements CacheEntryCreatedListener<Object, Object>, CacheEventGapListener {
+        @Override
+        public void onCreated(Iterable<CacheEntryEvent<?, ?>> events) {
+            before.run();
+            events.forEach(event -> heard.add(event.getKey()));
+        }
 
-  @Override public void onGap(Cache<?, ?> cache) { heard.add(GAP); throw new IllegalStateException("does not reach the writer"); }
- }
+        @Override
+        public void onGap(Cache<?, ?> cache) {
+            heard.add(GAP);
+            throw new IllegalStateException("does not reach the writer");
+        }
+    }
 
- @SuppressWarnings("serial") static final class Unreadable implements Serializable {
-  private void readObject(ObjectInputStream in) throws IOException { throw new IOException("another version"); }
- }
+    @SuppressWarnings("serial")
+    static final class Unreadable implements Serializable {
+        private void readObject(ObjectInputStream in) throws IOException {
+            throw new IOException("another version");
+        }
+    }
 
- @Override URI uri() { return URI.create("concord:local?memory.max=4MB&caches.default.compression=lz4"); }
+    @Override
+    URI uri() {
+        return URI.create("concord:local?memory.max=4MB&caches.default.compression=lz4");
+    }
 
- private static List<Object> listen(Cache<Object, Object> cache, boolean isSynchronous, Runnable before) {
-  Listener listener = new Listener(before, new CopyOnWriteArrayList<>());
-  cache.registerCacheEntryListener(new MutableCacheEntryListenerConfiguration<>(() -> listener, null, false, isSynchronous));
-  return listener.heard;
- }
+    private static List<Object> listen(Cache<Object, Object> cache, boolean isSynchronous, Runnable before) {
+        Listener listener = new Listener(before, new CopyOnWriteArrayList<>());
+        cache.registerCacheEntryListener(
+                new MutableCacheEntryListenerConfiguration<>(() -> listener, null, false, isSynchronous));
+        return listener.heard;
+    }
 
- @Test void anOverflowIsOneGapAfterTheLastEvent() {
-  Cache<Object, Object> cache = manager.createCache(name, new MutableConfiguration<>());
-  LongAdder ofStore = EventGaps.of(manager.unwrap(StoreHolder.class).store());
-  long before = ofStore.sum();
-  RolesFixture.Gate gate = new RolesFixture.Gate();
-  List<Object> heard = listen(cache, false, gate);
-  List<Object> decoded = listen(cache, true, () -> {});
+    @Test
+    void anOverflowIsOneGapAfterTheLastEvent() {
+        Cache<Object, Object> cache = manager.createCache(name, new MutableConfiguration<>());
+        LongAdder ofStore = EventGaps.of(manager.unwrap(StoreHolder.class).store());
+        long before = ofStore.sum();
+        RolesFixture.Gate gate = new RolesFixture.Gate();
+        List<Object> heard = listen(cache, false, gate);
+        List<Object> decoded = listen(cache, true, () -> {});
 
-  for (int key = 0; Collections.frequency(decoded, GAP) < 3; key++) { cache.put(key, "x".repeat(1 << 17)); }
-  gate.release();
-  await().until(() -> heard.contains(GAP));
-  cache.put("next", "");
+        for (int key = 0; Collections.frequency(decoded, GAP) < 3; key++) {
+            cache.put(key, "x".repeat(1 << 17));
+        }
+        gate.release();
+        await().until(() -> heard.contains(GAP));
+        cache.put("next", "");
 
-  await().until(() -> heard.contains("next"));
-  assertThat(heard).startsWith(0, 1).endsWith(heard.size() - 3, GAP, "next");
-  assertThat(cache.unwrap(ConcordCache.class).eventGaps()).isOne();
-  assertThat(ofStore.sum()).isEqualTo(before + 1);
- }
+        await().until(() -> heard.contains("next"));
+        assertThat(heard).startsWith(0, 1).endsWith(heard.size() - 3, GAP, "next");
+        assertThat(cache.unwrap(ConcordCache.class).eventGaps()).isOne();
+        assertThat(ofStore.sum()).isEqualTo(before + 1);
+    }
 
- @ParameterizedTest @ValueSource(booleans = {false, true})
- void anUnreadableValueIsAGapOnlyForThoseWhoWantIt(boolean isSynchronous) {
-  Cache<Object, Object> cache = manager.createCache(name, new MutableConfiguration<>());
-  List<Object> heard = listen(cache, isSynchronous, () -> {});
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnreadableValueIsAGapOnlyForThoseWhoWantIt(boolean isSynchronous) {
+        Cache<Object, Object> cache = manager.createCache(name, new MutableConfiguration<>());
+        List<Object> heard = listen(cache, isSynchronous, () -> {});
 
-  cache.put(1, "");
-  cache.put(1, new Unreadable());
-  cache.put(2, "");
-  cache.put(3, new Unreadable());
-  cache.put(4, "");
+        cache.put(1, "");
+        cache.put(1, new Unreadable());
+        cache.put(2, "");
+        cache.put(3, new Unreadable());
+        cache.put(4, "");
 
-  await().untilAsserted(() -> assertThat(heard).containsExactly(1, 2, GAP, 4));
-  assertThat(cache.unwrap(ConcordCache.class).eventGaps()).isOne();
- }
+        await().untilAsserted(() -> assertThat(heard).containsExactly(1, 2, GAP, 4));
+        assertThat(cache.unwrap(ConcordCache.class).eventGaps()).isOne();
+    }
 
-@Test void aGapIsRepeatedUntilItsHandlerMeetsNoOutage() {
- Cache<Object, Object> cache = manager.createCache(name, new MutableConfiguration<>());
- AtomicInteger calls = new AtomicInteger();
- class Rereading implements CacheEntryCreatedListener<Object, Object>, CacheEventGapListener {
-  @Override public void onCreated(Iterable<CacheEntryEvent<?, ?>> events) {}
+    @Test
+    void aGapIsRepeatedUntilItsHandlerMeetsNoOutage() {
+        Cache<Object, Object> cache = manager.createCache(name, new MutableConfiguration<>());
+        AtomicInteger calls = new AtomicInteger();
+        class Rereading implements CacheEntryCreatedListener<Object, Object>, CacheEventGapListener {
+            @Override
+            public void onCreated(Iterable<CacheEntryEvent<?, ?>> events) {}
 
-  @Override public void onGap(Cache<?, ?> source) { if (calls.incrementAndGet() == 1) { throw new CacheUnavailableException("no quorum", new IOException()); } }
- }
- cache.registerCacheEntryListener(new MutableCacheEntryListenerConfiguration<>(() -> new Rereading(), null, false, false));
+            @Override
+            public void onGap(Cache<?, ?> source) {
+                if (calls.incrementAndGet() == 1) {
+                    throw new CacheUnavailableException("no quorum", new IOException());
+                }
+            }
+        }
+        cache.registerCacheEntryListener(
+                new MutableCacheEntryListenerConfiguration<>(() -> new Rereading(), null, false, false));
 
- cache.put(1, new Unreadable());
+        cache.put(1, new Unreadable());
 
- await().untilAsserted(() -> assertThat(calls).hasValue(2));
- assertThat(cache.unwrap(ConcordCache.class).eventGaps()).isOne();
-}
+        await().untilAsserted(() -> assertThat(calls).hasValue(2));
+        assertThat(cache.unwrap(ConcordCache.class).eventGaps()).isOne();
+    }
 
-@Test @Tag("slow") void aClientReceivesABulkOperationLargerThanItsMemory() throws IOException {
- String address = RolesFixture.freeAddresses().get(0);
- try (CacheManager server = manager("concord:local?members=" + address); CacheManager client = manager("concord://" + address + "?memory.max=4MB")) {
-  MemoryBudget memory = client.unwrap(StoreHolder.class).store().memory();
-  LongAccumulator peak = new LongAccumulator(Math::max, 0);
-  Cache<Object, Object> cache = server.createCache(name, new MutableConfiguration<>());
-  Cache<Object, Object> slow = server.createCache("work", new MutableConfiguration<>());
-  List<Object> heard = listen(client.getCache(name), false, () -> { peak.accumulate(memory.use().bufferBytes()); IntStream.range(0, 10).forEach(i -> slow.put(i, i)); });
-  byte[] value = new byte[40_000];
-  new Random(1).nextBytes(value);
+    @Test
+    @Tag("slow")
+    void aClientReceivesABulkOperationLargerThanItsMemory() throws IOException {
+        String address = RolesFixture.freeAddresses().get(0);
+        try (CacheManager server = manager("concord:local?members=" + address);
+                CacheManager client = manager("concord://" + address + "?memory.max=4MB")) {
+            MemoryBudget memory = client.unwrap(StoreHolder.class).store().memory();
+            LongAccumulator peak = new LongAccumulator(Math::max, 0);
+            Cache<Object, Object> cache = server.createCache(name, new MutableConfiguration<>());
+            Cache<Object, Object> slow = server.createCache("work", new MutableConfiguration<>());
+            List<Object> heard = listen(client.getCache(name), false, () -> {
+                peak.accumulate(memory.use().bufferBytes());
+                IntStream.range(0, 10).forEach(i -> slow.put(i, i));
+            });
+            byte[] value = new byte[40_000];
+            new Random(1).nextBytes(value);
 
-  cache.putAll(IntStream.range(0, 400).boxed().collect(Collectors.toMap(key -> key, key -> value)));
-client.getCache(name).put(0, "does not wait for the listener");
+            cache.putAll(IntStream.range(0, 400).boxed().collect(Collectors.toMap(key -> key, key -> value)));
+            client.getCache(name).put(0, "does not wait for the listener");
 
-  await().atMost(java.time.Duration.ofSeconds(50)).until(() -> heard.size() == 400 || heard.contains(GAP));
-  assertThat(heard).doesNotContain(GAP);
-  assertThat(peak.get()).isLessThan(memory.maxBytes());
- }
-}
+            await().atMost(java.time.Duration.ofSeconds(50)).until(() -> heard.size() == 400 || heard.contains(GAP));
+            assertThat(heard).doesNotContain(GAP);
+            assertThat(peak.get()).isLessThan(memory.maxBytes());
+        }
+    }
 }

@@ -88,10 +88,38 @@ class GuaranteesTest {
 
     /** The combinations that every tier runs. */
     private static final List<List<Enum<?>>> ALWAYS = List.of(
-            List.of(Policy.CREATED, Altered.BOUND, Source.NO_SOURCE, Listener.SYNC, Format.JAVA, Role.CLIENT, Topology.SINGLE),
-            List.of(Policy.CUSTOM, Altered.UNALTERED, Source.NO_SOURCE, Listener.ASYNC, Format.JSON, Role.READER, Topology.SINGLE),
-            List.of(Policy.ACCESSED, Altered.TTL, Source.LOADER, Listener.NO_LISTENER, Format.JAVA, Role.READER, Topology.SINGLE),
-            List.of(Policy.CUSTOM, Altered.BOUND, Source.LOADER_AND_WRITER, Listener.SYNC, Format.JSON, Role.MEMBER, Topology.SINGLE));
+            List.of(
+                    Policy.CREATED,
+                    Altered.BOUND,
+                    Source.NO_SOURCE,
+                    Listener.SYNC,
+                    Format.JAVA,
+                    Role.CLIENT,
+                    Topology.SINGLE),
+            List.of(
+                    Policy.CUSTOM,
+                    Altered.UNALTERED,
+                    Source.NO_SOURCE,
+                    Listener.ASYNC,
+                    Format.JSON,
+                    Role.READER,
+                    Topology.SINGLE),
+            List.of(
+                    Policy.ACCESSED,
+                    Altered.TTL,
+                    Source.LOADER,
+                    Listener.NO_LISTENER,
+                    Format.JAVA,
+                    Role.READER,
+                    Topology.SINGLE),
+            List.of(
+                    Policy.CUSTOM,
+                    Altered.BOUND,
+                    Source.LOADER_AND_WRITER,
+                    Listener.SYNC,
+                    Format.JSON,
+                    Role.MEMBER,
+                    Topology.SINGLE));
 
     /** Below level 3, a reader cannot apply a custom policy. */
     private static boolean isValid(List<Enum<?>> row) {
@@ -315,7 +343,8 @@ class GuaranteesTest {
             if (iterator.hasNext()) { // prefetches the rest
                 seen.add(iterator.next().getKey());
             }
-            List<String> live = keys.stream().filter(key -> peer.touch(key, SHORT)).toList();
+            List<String> live =
+                    keys.stream().filter(key -> peer.touch(key, SHORT)).toList();
             peer.put("clock", 0, Duration.ofMillis(500));
             eventually(() -> assertThat(reader.containsKey("clock")).isFalse());
             assertThat(peer.containsKey("clock")).isFalse();

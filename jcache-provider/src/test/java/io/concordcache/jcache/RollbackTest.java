@@ -40,7 +40,9 @@ class RollbackTest {
     void connect() throws IOException {
         address = freeAddress();
         server = start(address, "data");
-        client = provider.getCacheManager(URI.create("concord://" + address + "?operation-timeout=20s"), getClass().getClassLoader());
+        client = provider.getCacheManager(
+                URI.create("concord://" + address + "?operation-timeout=20s"),
+                getClass().getClassLoader());
     }
 
     @AfterEach
@@ -57,7 +59,8 @@ class RollbackTest {
 
     private CacheManager start(String listenAt, String directory) {
         return provider.getCacheManager(
-                URI.create("concord:local?member=one&members=one=" + address + "&listen=" + listenAt + "&durability=fsync&directory=" + root.resolve(directory)),
+                URI.create("concord:local?member=one&members=one=" + address + "&listen=" + listenAt
+                        + "&durability=fsync&directory=" + root.resolve(directory)),
                 getClass().getClassLoader());
     }
 
@@ -83,7 +86,9 @@ class RollbackTest {
 
     @SuppressWarnings("unchecked") // a class literal has no type arguments
     private static <V> ConcordCache<String, V> create(CacheManager manager, String name, Class<V> type) {
-        return manager.createCache(name, ConcordConfiguration.builder(String.class, type).build()).unwrap(ConcordCache.class);
+        return manager.createCache(
+                        name, ConcordConfiguration.builder(String.class, type).build())
+                .unwrap(ConcordCache.class);
     }
 
     private static CacheStore storeOf(CacheManager manager) {

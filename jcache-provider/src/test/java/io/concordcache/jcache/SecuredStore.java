@@ -73,8 +73,10 @@ final class SecuredStore implements AutoCloseable {
             awaitBalanced();
         } else {
             List<String> addresses = RolesFixture.freeAddresses().subList(0, topology == Topology.CLUSTER ? 3 : 1);
-            String level = topology.name().startsWith("LEVEL_") ? topology.name().replace("LEVEL_", "&feature-level=") : "";
-            String uri = "concord:local?members=" + String.join(",", addresses) + settings(tls) + "&access.file=" + access + level;
+            String level =
+                    topology.name().startsWith("LEVEL_") ? topology.name().replace("LEVEL_", "&feature-level=") : "";
+            String uri = "concord:local?members=" + String.join(",", addresses) + settings(tls) + "&access.file="
+                    + access + level;
             List<CompletableFuture<CacheManager>> starts = addresses.stream()
                     .map(address -> CompletableFuture.supplyAsync(
                             () -> provider.getCacheManager(URI.create(uri + "&member=" + address), null),
@@ -100,7 +102,9 @@ final class SecuredStore implements AutoCloseable {
 
     void awaitBalanced() {
         await().atMost(Duration.ofSeconds(60))
-                .until(() -> shards().view(Duration.ofSeconds(2)), view -> view.topology().isSettled() && view.isBalanced());
+                .until(
+                        () -> shards().view(Duration.ofSeconds(2)),
+                        view -> view.topology().isSettled() && view.isBalanced());
     }
 
     private static String settings(TlsSettings tls) {

@@ -41,34 +41,44 @@ class WeakSubscriptionsTest {
         }
     }
 
-    @Test void aListenerFollowsARecreatedCacheAfterAnOutage() {
- try (LocalStore store = new LocalStore(System::currentTimeMillis)) {
-  long lost = create(store, "lost");
-  long recreated = create(store, "recreated");
-  AtomicBoolean isDown = new AtomicBoolean();
-  CacheStore unreliable = (CacheStore) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {CacheStore.class}, (proxy, method, arguments) -> {
-   if (isDown.getAndSet(false)) { throw new StoreUnavailableException("no quorum"); }
-   return method.invoke(store, arguments);
-  });
-  WeakSubscriptions subscriptions = new WeakSubscriptions(unreliable, "c");
-  List<Object> events = new CopyOnWriteArrayList<>();
-  CacheStore.Subscription subscription = subscriptions.subscribe(() -> lost, new ChangeListener() {
-   @Override public void changed(Change change) { events.add(change.kind()); }
+    @Test
+    void aListenerFollowsARecreatedCacheAfterAnOutage() {
+        try (LocalStore store = new LocalStore(System::currentTimeMillis)) {
+            long lost = create(store, "lost");
+            long recreated = create(store, "recreated");
+            AtomicBoolean isDown = new AtomicBoolean();
+            CacheStore unreliable = (CacheStore) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {CacheStore.class}, (proxy, method, arguments) -> {
+                        if (isDown.getAndSet(false)) {
+                            throw new StoreUnavailableException("no quorum");
+                        }
+                        return method.invoke(store, arguments);
+                    });
+            WeakSubscriptions subscriptions = new WeakSubscriptions(unreliable, "c");
+            List<Object> events = new CopyOnWriteArrayList<>();
+            CacheStore.Subscription subscription = subscriptions.subscribe(() -> lost, new ChangeListener() {
+                @Override
+                public void changed(Change change) {
+                    events.add(change.kind());
+                }
 
-   @Override public void missed() { events.add("gap"); }
-  });
+                @Override
+                public void missed() {
+                    events.add("gap");
+                }
+            });
 
-  isDown.set(true);
-  subscriptions.resubscribeAll(recreated);
-  await().until(() -> events.contains("gap"));
-  store.execute(new Command.DestroyCache(recreated));
+            isDown.set(true);
+            subscriptions.resubscribeAll(recreated);
+            await().until(() -> events.contains("gap"));
+            store.execute(new Command.DestroyCache(recreated));
 
-  assertThat(events).containsExactly("gap", Change.Kind.DESTROYED);
-  subscription.close();
- }
-}
+            assertThat(events).containsExactly("gap", Change.Kind.DESTROYED);
+            subscription.close();
+        }
+    }
 
-private static long create(CacheStore store, String name) {
+    private static long create(CacheStore store, String name) {
         return store.execute(new Command.CreateCache(CacheDefinition.named(name)))
                 .afterVersion();
     }

@@ -187,8 +187,12 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                 bindClientReads("concord.near", "this client");
             }
             own.addAll(MemoryMeters.register(store.memory(), member != null, tags, registry));
-            own.add(counter("concord.listener.gaps", "Times that listeners in this process may have missed events", tags, EventGaps.of(store)::sum));
-roleClears = new RoleClearMeters(RoleClears.of(store), tags, registry);
+            own.add(counter(
+                    "concord.listener.gaps",
+                    "Times that listeners in this process may have missed events",
+                    tags,
+                    EventGaps.of(store)::sum));
+            roleClears = new RoleClearMeters(RoleClears.of(store), tags, registry);
             observing = store.observe(new LatencyRecorder(
                     timers("concord.write", "Latency of writes requested by this process"),
                     timers("concord.append", "Latency of log entries appended by this member as the leader"),

@@ -83,7 +83,10 @@ final class FlagCache implements AutoCloseable {
         worker.setKeepAliveTime(RETRY_MILLIS, TimeUnit.MILLISECONDS);
         worker.allowCoreThreadTimeOut(true);
         listener = new MutableCacheEntryListenerConfiguration<>(
-                () -> new FlagListener(known, events::changed, this::reloadSoon, this::refreshLater), null, false, false);
+                () -> new FlagListener(known, events::changed, this::reloadSoon, this::refreshLater),
+                null,
+                false,
+                false);
         handle = new CacheHandle<>(
                 manager,
                 name,

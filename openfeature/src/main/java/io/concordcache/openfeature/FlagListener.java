@@ -20,7 +20,8 @@ record FlagListener(KnownFlags known, Consumer<List<String>> onChange, Runnable 
                 CacheEntryUpdatedListener<String, Object>,
                 CacheEntryRemovedListener<String, Object>,
                 CacheEntryExpiredListener<String, Object>,
-                CacheEventGapListener, Closeable {
+                CacheEventGapListener,
+                Closeable {
     private void report(Iterable<CacheEntryEvent<? extends String, ?>> events) {
         List<String> flags = new ArrayList<>();
         for (CacheEntryEvent<? extends String, ?> event : events) {
@@ -53,9 +54,12 @@ record FlagListener(KnownFlags known, Consumer<List<String>> onChange, Runnable 
     }
 
     @Override
-    public void onGap(Cache<?, ?> cache) { onGap.run(); }
+    public void onGap(Cache<?, ?> cache) {
+        onGap.run();
+    }
 
-@Override public void close() {
+    @Override
+    public void close() {
         onClose.run();
     }
 }

@@ -55,7 +55,7 @@ final class ChangeFeed implements CacheStore.Subscription {
     private static final long OUTAGE_PAUSE_MILLIS = 200;
 
     private static final long BACKLOG_PAUSE_MILLIS = 10;
-private static final long REJECTED_PAUSE_MILLIS = 2000;
+    private static final long REJECTED_PAUSE_MILLIS = 2000;
 
     /**
      * What the feeds of a client share.
@@ -102,9 +102,10 @@ private static final long REJECTED_PAUSE_MILLIS = 2000;
     private final AtomicLong wanted = new AtomicLong();
 
     // The highest index that a write has waited for, and since when some write has been waiting
-private volatile long awaitedIndex; private volatile long awaitedSinceNanos;
+    private volatile long awaitedIndex;
+    private volatile long awaitedSinceNanos;
 
-// The member was asked to report every log entry up to this index and this time
+    // The member was asked to report every log entry up to this index and this time
     private volatile long reportsUpTo;
     private volatile long reportsUntilNanos = System.nanoTime();
 
@@ -222,8 +223,10 @@ private volatile long awaitedIndex; private volatile long awaitedSinceNanos;
 
     CompletableFuture<Long> await(long index) {
         if (delivered.get() < index) {
-            if (delivered.get() >= awaitedIndex) { awaitedSinceNanos = System.nanoTime(); }
-awaitedIndex = wanted.accumulateAndGet(index, Math::max);
+            if (delivered.get() >= awaitedIndex) {
+                awaitedSinceNanos = System.nanoTime();
+            }
+            awaitedIndex = wanted.accumulateAndGet(index, Math::max);
             followLog(WRITE_PROGRESS_NANOS);
         }
         return delivered.await(index);
@@ -328,7 +331,10 @@ awaitedIndex = wanted.accumulateAndGet(index, Math::max);
                 repeatedUpTo = 0; // another log may have an earlier clock
             }
             observeTime(page.nowMillis());
-            notifyListener(page.missed() || (interruptedBefore && !isResumed), page.changes(), page.end().index());
+            notifyListener(
+                    page.missed() || (interruptedBefore && !isResumed),
+                    page.changes(),
+                    page.end().index());
             cursor = page.end();
             isWithinEntry = page.end().offset() > 0;
             advance(new Source(from, streamId), page.end().index());
@@ -378,26 +384,31 @@ awaitedIndex = wanted.accumulateAndGet(index, Math::max);
             requestProgress();
         }
         opened.complete(null);
-        requestPage(from.stream); }
+        requestPage(from.stream);
+    }
 
-/** Leaves the changes in the member's history while the listener catches up. Meanwhile writes wait only for a synchronous listener, and not for long. */
-private synchronized void requestPage(ResponseStream from) {
- long now = System.nanoTime();
- boolean isWaitedFor = delivered.get() < awaitedIndex && now - awaitedSinceNanos > context.maxLagNanos / 2;
- boolean isCurrent = from.equals(stream) && !ended;
-boolean isSynchronous = listener.isSynchronous();
-boolean isPaced = isResumable && isCurrent && !(isWaitedFor && isSynchronous) && listener.isBacklogged();
-if (isCurrent && cursor != null) {
- delivered.advanceTo(isPaced && !isSynchronous ? Long.MAX_VALUE : cursor.index());
-}
-if (!isPaced) { from.request(1); return; }
- isWithinEntry = true; // the lag is not the member's
- try {
-  var unused = context.scheduler.schedule(() -> requestPage(from), BACKLOG_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
- } catch (RejectedExecutionException e) {
-  // the store is closing
- }
-}
+    /** Leaves the changes in the member's history while the listener catches up. Meanwhile writes wait only for a synchronous listener, and not for long. */
+    private synchronized void requestPage(ResponseStream from) {
+        long now = System.nanoTime();
+        boolean isWaitedFor = delivered.get() < awaitedIndex && now - awaitedSinceNanos > context.maxLagNanos / 2;
+        boolean isCurrent = from.equals(stream) && !ended;
+        boolean isSynchronous = listener.isSynchronous();
+        boolean isPaced = isResumable && isCurrent && !(isWaitedFor && isSynchronous) && listener.isBacklogged();
+        if (isCurrent && cursor != null) {
+            delivered.advanceTo(isPaced && !isSynchronous ? Long.MAX_VALUE : cursor.index());
+        }
+        if (!isPaced) {
+            from.request(1);
+            return;
+        }
+        isWithinEntry = true; // the lag is not the member's
+        try {
+            var unused =
+                    context.scheduler.schedule(() -> requestPage(from), BACKLOG_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            // the store is closing
+        }
+    }
 
     /**
      * A revoked role may be granted again, so an open listener keeps reconnecting, and a near cache resubscribes on its next read.

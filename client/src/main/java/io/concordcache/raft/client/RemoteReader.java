@@ -57,7 +57,8 @@ final class RemoteReader {
                 (left, check) -> {
                     Request request = new Request.Read(cacheId, keys, level, minIndex(level));
                     Response response = servers.send(request, left, ServerPool.attemptTimeout(left), check);
-                    if (response instanceof Response.Entries entries && entries.entries().size() == keys.size()) {
+                    if (response instanceof Response.Entries entries
+                            && entries.entries().size() == keys.size()) {
                         return entries;
                     }
                     throw new StoreUnavailableException("not read: unexpected response " + response);

@@ -152,8 +152,10 @@ final class ServerPool implements LinkHistory.Listener {
     }
 
     private void forgetLog() {
-        LOG.warn("The members {} have restarted with an older state, and lost their newest writes;"
-                + " removed entries may be back, so clear the caches that mirror a database", advertised);
+        LOG.warn(
+                "The members {} have restarted with an older state, and lost their newest writes;"
+                        + " removed entries may be back, so clear the caches that mirror a database",
+                advertised);
         configurationIndex = -1;
         onNewCluster.run();
     }

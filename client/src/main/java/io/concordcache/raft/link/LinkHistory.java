@@ -39,7 +39,8 @@ public final class LinkHistory {
 
     void onResponse(Request request, Response response) {
         // The index of a forwarded write or a fence may be in an epoch that this member has not reached.
-        long index = request instanceof Request.Forward || request instanceof Request.Fence ? NO_INDEX : indexOf(response);
+        long index =
+                request instanceof Request.Forward || request instanceof Request.Fence ? NO_INDEX : indexOf(response);
         if (index != NO_INDEX) {
             listener.onServed(history, history == null ? index : Math.max(history.index(), index));
         }

@@ -234,7 +234,8 @@ final class MemberConnection {
             readsNoEnvelope = false;
             context.authenticate(made);
             if (historyListener != null) { // no call has the id 0, so an older member's rejection is ignored
-                var unused = made.send(Link.Kind.CALL, 0, RequestCodec.encode(context.cluster(), new Request.WatchHistory()));
+                var unused = made.send(
+                        Link.Kind.CALL, 0, RequestCodec.encode(context.cluster(), new Request.WatchHistory()));
             }
             link = made;
             connecting.set(false);

@@ -157,7 +157,8 @@ public record Grants(
             return false;
         }
         return change instanceof Mutation.Extend extend
-                ? extend.expiry().equals(onAccess) || (mayDiffer && !extend.expiry().equals(Expiry.ETERNAL))
+                ? extend.expiry().equals(onAccess)
+                        || (mayDiffer && !extend.expiry().equals(Expiry.ETERNAL))
                 : change.equals(new Mutation.Touch(onAccess));
     }
 

@@ -176,10 +176,9 @@ final class CacheData {
     private boolean isRemovedSince(Bytes key, Condition.NotRemoved seen, long stamp) {
         long seenAt = Math.max(seen.version(), Stamp.next(Stamp.ZERO, Stamp.millis(stamp) - seen.withinMillis()));
         // Eviction and expiry record the entry's version instead of their own time.
-        boolean isEvicted = owner.isRecordedAfter(key, seen.version() - 1) && !owner.isRecordedAfter(key, seen.version());
-        return isEvicted
-                || owner.isRecordedAfter(key, seenAt)
-                || (guard != null && !guard.isNewer(key, seenAt + 1));
+        boolean isEvicted =
+                owner.isRecordedAfter(key, seen.version() - 1) && !owner.isRecordedAfter(key, seen.version());
+        return isEvicted || owner.isRecordedAfter(key, seenAt) || (guard != null && !guard.isNewer(key, seenAt + 1));
     }
 
     private boolean isWrittenSince(Bytes key, long stamp, int ownHolds) {

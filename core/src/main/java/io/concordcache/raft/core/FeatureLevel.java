@@ -55,7 +55,8 @@ public final class FeatureLevel {
             disabled.addAll(List.of("soft locks for cache annotations", "batched access expiry", "shard recovery"));
         }
         if (level < PREFIX_LOCKS) {
-            disabled.addAll(List.of("Hibernate invalidation by role", "Hibernate version checks", "rollback detection"));
+            disabled.addAll(
+                    List.of("Hibernate invalidation by role", "Hibernate version checks", "rollback detection"));
         }
         return List.copyOf(disabled);
     }

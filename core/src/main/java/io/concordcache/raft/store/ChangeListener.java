@@ -49,9 +49,13 @@ public interface ChangeListener {
         return EnumSet.allOf(Change.Kind.class);
     }
 
-/** Returns whether the listener's own queue is nearly full but draining, so that a client should request no more changes yet. Called from any thread. */
-default boolean isBacklogged() { return false; }
+    /** Returns whether the listener's own queue is nearly full but draining, so that a client should request no more changes yet. Called from any thread. */
+    default boolean isBacklogged() {
+        return false;
+    }
 
-/** Returns whether writes wait for an {@linkplain #isAwaited awaited} listener even while it {@link #isBacklogged}. Called from any thread. */
-default boolean isSynchronous() { return true; }
+    /** Returns whether writes wait for an {@linkplain #isAwaited awaited} listener even while it {@link #isBacklogged}. Called from any thread. */
+    default boolean isSynchronous() {
+        return true;
+    }
 }

@@ -47,8 +47,9 @@ public record ClusterStatus(
     /** Returns false if {@link #featureLevel} is only a lower bound, as it is without a leader and during a start. */
     public boolean knowsFeatureLevel() {
         boolean isStarting = members.stream()
-                .anyMatch(member ->
-                        (member.problem() != null && member.problem().startsWith(STARTING)) || (member.role() == Role.LEADER && member.appliedIndex() < 0));
+                .anyMatch(
+                        member -> (member.problem() != null && member.problem().startsWith(STARTING))
+                                || (member.role() == Role.LEADER && member.appliedIndex() < 0));
         return featureLevel >= FeatureLevel.LATEST || (leader != null && !isStarting);
     }
 
@@ -224,7 +225,20 @@ public record ClusterStatus(
         /** Returns a copy with the given problem. */
         public MemberStatus withProblem(String known) {
             return new MemberStatus(
-                    member, role, term, lastIndex, appliedIndex, snapshotIndex, caches, entries, known, clients, memory, activity, warning, regions);
+                    member,
+                    role,
+                    term,
+                    lastIndex,
+                    appliedIndex,
+                    snapshotIndex,
+                    caches,
+                    entries,
+                    known,
+                    clients,
+                    memory,
+                    activity,
+                    warning,
+                    regions);
         }
 
         /** Returns a copy with the given memory use; null means unknown. */

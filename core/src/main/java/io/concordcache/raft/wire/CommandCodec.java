@@ -83,7 +83,10 @@ public final class CommandCodec {
         if (command instanceof Command.Write write) {
             boolean hasLongCondition = write.when() instanceof Condition.AbsentUnderSoftLock
                     || write.when() instanceof Condition.NotRemoved;
-            return (long) OVERHEAD + (hasLongCondition ? 2 * Long.BYTES : 0) + write.key().length() + valueLength(write);
+            return (long) OVERHEAD
+                    + (hasLongCondition ? 2 * Long.BYTES : 0)
+                    + write.key().length()
+                    + valueLength(write);
         }
         if (command instanceof Command.Batch batch) {
             long size = OVERHEAD;

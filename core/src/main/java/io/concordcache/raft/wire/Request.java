@@ -433,7 +433,8 @@ public sealed interface Request {
      *
      * @param until the end of the last log entry to include; null for no limit
      */
-    record ReadChanges(long cacheId, ChangeCursor after, @Nullable ChangeCursor until) implements Request {
+    record ReadChanges(
+            long cacheId, ChangeCursor after, @Nullable ChangeCursor until) implements Request {
         @Override
         public void needs(Needs needs) {
             needs.membership();

@@ -418,7 +418,10 @@ public final class RequestCodec {
 
     private static Request.OpenStream readOpenStream(ByteReader in) {
         RequestTag tag = EnumCodec.read(in, RequestTag.values(), "request");
-        if (tag != RequestTag.KEYS && tag != RequestTag.SUBSCRIBE && tag != RequestTag.RESUME && tag != RequestTag.BACKUP) {
+        if (tag != RequestTag.KEYS
+                && tag != RequestTag.SUBSCRIBE
+                && tag != RequestTag.RESUME
+                && tag != RequestTag.BACKUP) {
             throw new CorruptDataException("a request of kind " + tag + " has no stream");
         }
         return new Request.OpenStream(

@@ -125,7 +125,8 @@ public final class SnapshotCodec {
         return write(new Origin(cluster, view.lastStamp()), Epochs.NONE, view::drain, version, withPartitions, out);
     }
 
-    private static long write(Origin origin, Epochs epochs, Source source, int version, boolean withPartitions, OutputStream out)
+    private static long write(
+            Origin origin, Epochs epochs, Source source, int version, boolean withPartitions, OutputStream out)
             throws IOException {
         MessageDigest digest = sha256();
         Writer writer = new Writer(new DigestOutputStream(out, digest), version, withPartitions);

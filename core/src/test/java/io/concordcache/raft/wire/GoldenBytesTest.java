@@ -155,7 +155,11 @@ class GoldenBytesTest {
     }
 
     private static List<byte[]> messagesOfAllReleases(String kind) throws IOException {
-        return Stream.of(messages(kind), messages(kind, "messages-0.3.0.txt"), messages(kind, "messages-0.4.0.txt"), messages(kind, "messages-0.5.0.txt"))
+        return Stream.of(
+                        messages(kind),
+                        messages(kind, "messages-0.3.0.txt"),
+                        messages(kind, "messages-0.4.0.txt"),
+                        messages(kind, "messages-0.5.0.txt"))
                 .flatMap(List::stream)
                 .toList();
     }

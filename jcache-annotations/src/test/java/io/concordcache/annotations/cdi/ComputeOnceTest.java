@@ -382,8 +382,9 @@ class ComputeOnceTest {
     void waitersShareThreadsAndMayWaitForEachOther() {
         Slow slow = start();
         slow.stage("k");
-        List<CompletableFuture<Thread>> resumed = Stream.generate(() ->
-                        slow.stage("k").thenApply(value -> Thread.currentThread()).toCompletableFuture())
+        List<CompletableFuture<Thread>> resumed = Stream.generate(() -> slow.stage("k")
+                        .thenApply(value -> Thread.currentThread())
+                        .toCompletableFuture())
                 .limit(500)
                 .toList();
         Slow.pending.get(0).complete("v");
@@ -394,7 +395,8 @@ class ComputeOnceTest {
         CompletableFuture<Boolean> allBegun = new CompletableFuture<>();
         AtomicInteger begun = new AtomicInteger();
         for (int i = 0; i < 100; i++) {
-            slow.stage("other").thenApply(value -> begun.incrementAndGet() == 100 ? allBegun.complete(true) : allBegun.join());
+            slow.stage("other")
+                    .thenApply(value -> begun.incrementAndGet() == 100 ? allBegun.complete(true) : allBegun.join());
         }
         Slow.pending.get(1).complete("v");
         assertThat(allBegun).succeedsWithin(SOON);

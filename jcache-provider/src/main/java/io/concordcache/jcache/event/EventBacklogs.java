@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventBacklogs {
     /** The heap overhead in bytes of a queued change or event, excluding its key and values. */
-static final int EVENT_OVERHEAD = 160;
+    static final int EVENT_OVERHEAD = 160;
 
-private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-private final MemoryBudget memory;
+    private final MemoryBudget memory;
 
     /** Guarded by this, like all backlog state. */
     private long total;
@@ -31,14 +31,19 @@ private final MemoryBudget memory;
     }
 
     /** Estimates the heap that a queued change uses. */
-static long bytesOf(Change change) { return EVENT_OVERHEAD + change.key().length() + length(change.before()) + length(change.after()); }
+    static long bytesOf(Change change) {
+        return EVENT_OVERHEAD + change.key().length() + length(change.before()) + length(change.after());
+    }
 
-static long length(@Nullable Entry entry) { return entry == null ? 0 : entry.value().length(); }
+    static long length(@Nullable Entry entry) {
+        return entry == null ? 0 : entry.value().length();
+    }
 
-/** The undelivered events of one cache. */
+    /** The undelivered events of one cache. */
     final class Backlog {
         private long bytes;
-        private long drainedNanos; private long lastStamp;
+        private long drainedNanos;
+        private long lastStamp;
         private boolean lastAdmitted = true;
         private long operationBytes;
         private long decodedStamp;
@@ -61,7 +66,7 @@ static long length(@Nullable Entry entry) { return entry == null ? 0 : entry.val
                     lastAdmitted = !isOverLimit();
                 }
                 lastAdmitted &= bytes <= Math.max(memory.maxBytes(), JvmHeap.maxBytes() / 4);
-if (!lastAdmitted) {
+                if (!lastAdmitted) {
                     return false;
                 }
                 add(size);
@@ -82,11 +87,14 @@ if (!lastAdmitted) {
             }
         }
 
-        boolean isDrainingNearLimit() { synchronized (EventBacklogs.this) {
- return bytes > memory.spareBytes() / (2L * Math.max(1, nonEmpty)) && System.nanoTime() - drainedNanos < STALL_NANOS;
-} }
+        boolean isDrainingNearLimit() {
+            synchronized (EventBacklogs.this) {
+                return bytes > memory.spareBytes() / (2L * Math.max(1, nonEmpty))
+                        && System.nanoTime() - drainedNanos < STALL_NANOS;
+            }
+        }
 
-private boolean isOverLimit() {
+        private boolean isOverLimit() {
             if (bytes <= largestOperationBytes) {
                 return false;
             }
@@ -100,8 +108,10 @@ private boolean isOverLimit() {
                 if (closed) {
                     return;
                 }
-                if (delta < 0 || bytes == 0) { drainedNanos = System.nanoTime(); }
-nonEmpty -= bytes > 0 ? 1 : 0;
+                if (delta < 0 || bytes == 0) {
+                    drainedNanos = System.nanoTime();
+                }
+                nonEmpty -= bytes > 0 ? 1 : 0;
                 bytes += delta;
                 nonEmpty += bytes > 0 ? 1 : 0;
                 largestOperationBytes = bytes > 0 ? largestOperationBytes : 0;

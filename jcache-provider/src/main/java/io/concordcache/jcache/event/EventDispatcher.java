@@ -90,12 +90,12 @@ public final class EventDispatcher<K, V> {
     private static final int KEPT_FAILURES = 256;
 
     /** The listeners whose gap is due again. */
-private final Queue<ListenerRegistration<K, V>> retriedGaps = new ConcurrentLinkedQueue<>();
+    private final Queue<ListenerRegistration<K, V>> retriedGaps = new ConcurrentLinkedQueue<>();
 
-private final Set<ListenerRegistration<K, V>> retrying = ConcurrentHashMap.newKeySet();
+    private final Set<ListenerRegistration<K, V>> retrying = ConcurrentHashMap.newKeySet();
 
-/** The asynchronous listeners for which a gap is queued, with no event behind it. */
-private final Map<ListenerRegistration<K, V>, Object> queuedGaps = new ConcurrentHashMap<>();
+    /** The asynchronous listeners for which a gap is queued, with no event behind it. */
+    private final Map<ListenerRegistration<K, V>, Object> queuedGaps = new ConcurrentHashMap<>();
 
     public EventDispatcher(
             Cache<K, V> source,
@@ -104,7 +104,8 @@ private final Map<ListenerRegistration<K, V>, Object> queuedGaps = new Concurren
             EntryCodec<K, V> binding,
             Executor executor,
             EventBacklogs backlogs) {
-        this.queue = new EventQueue(source.getName(), store, backlogs); this.backlog = queue.backlog();
+        this.queue = new EventQueue(source.getName(), store, backlogs);
+        this.backlog = queue.backlog();
         this.source = source;
         this.store = store;
         this.cacheId = cacheId;
@@ -161,11 +162,19 @@ private final Map<ListenerRegistration<K, V>, Object> queuedGaps = new Concurren
                 }
 
                 @Override
-                public boolean isBacklogged() { return queue.isBacklogged(); }
+                public boolean isBacklogged() {
+                    return queue.isBacklogged();
+                }
 
-@Override public boolean isSynchronous() { return anySynchronous; }
+                @Override
+                public boolean isSynchronous() {
+                    return anySynchronous;
+                }
 
-@Override public void missed() { queue.addGap(); deliverSoon();
+                @Override
+                public void missed() {
+                    queue.addGap();
+                    deliverSoon();
                 }
             });
         } catch (StoreException e) {
@@ -205,22 +214,22 @@ private final Map<ListenerRegistration<K, V>, Object> queuedGaps = new Concurren
         return registrations.stream().map(ListenerRegistration::configuration).toList();
     }
 
-/** Runs on the apply thread. */
-private void enqueue(Change change) {
- EventType type = type(change.kind());
- if (type == null || registrations.stream().noneMatch(each -> each.listensTo(type))) { return; }
- if (queue.add(change)) { received.incrementAndGet(); }
- deliverSoon();
-}
+    /** Runs on the apply thread. */
+    private void enqueue(Change change) {
+        EventType type = type(change.kind());
+        if (type == null || registrations.stream().noneMatch(each -> each.listensTo(type))) {
+            return;
+        }
+        if (queue.add(change)) {
+            received.incrementAndGet();
+        }
+        deliverSoon();
+    }
 
-/** Returns how often the listeners may have missed changes. */
-public long gaps() { return queue.gaps(); }
-
-
-
-
-
-
+    /** Returns how often the listeners may have missed changes. */
+    public long gaps() {
+        return queue.gaps();
+    }
 
     private void deliverSoon() {
         try {
@@ -357,11 +366,19 @@ public long gaps() { return queue.gaps(); }
 
     /** Delivers the queued changes, and returns the error to throw after unlocking, if any. Guarded by the lock. */
     private @Nullable VirtualMachineError deliver() {
-        fatal = null; for (var due = retriedGaps.poll(); due != null; due = retriedGaps.poll()) { if (retrying.remove(due) && registrations.contains(due)) { deliverGap(due); } }
-for (EventQueue.Item item = queue.poll(); item != null; item = queue.poll()) {
-Change change = item.change();
-if (change == null) { registrations.forEach(this::deliverGap); continue; }
-delivered++;
+        fatal = null;
+        for (var due = retriedGaps.poll(); due != null; due = retriedGaps.poll()) {
+            if (retrying.remove(due) && registrations.contains(due)) {
+                deliverGap(due);
+            }
+        }
+        for (EventQueue.Item item = queue.poll(); item != null; item = queue.poll()) {
+            Change change = item.change();
+            if (change == null) {
+                registrations.forEach(this::deliverGap);
+                continue;
+            }
+            delivered++;
             List<ListenerRegistration<K, V>> interested = new ArrayList<>();
             EventType type = Objects.requireNonNull(type(change.kind()));
             for (ListenerRegistration<K, V> each : registrations) {
@@ -394,7 +411,9 @@ delivered++;
                     : withOld;
         } catch (RuntimeException | LinkageError | AssertionError e) {
             logUnreadable(e); // missing classes, or a failing custom marshaller
-queue.countGap(); interested.forEach(this::deliverGap); return;
+            queue.countGap();
+            interested.forEach(this::deliverGap);
+            return;
         }
         Runnable release = null;
         for (ListenerRegistration<K, V> each : interested) {
@@ -403,7 +422,8 @@ queue.countGap(); interested.forEach(this::deliverGap); return;
                 deliverNow(each, event, change.key());
             } else {
                 release = release == null ? countDecoded(withOld, change) : release;
-                queuedGaps.remove(each); asynchronous.execute(() -> deliverLogged(each, event));
+                queuedGaps.remove(each);
+                asynchronous.execute(() -> deliverLogged(each, event));
             }
         }
         if (release != null) {
@@ -412,30 +432,45 @@ queue.countGap(); interested.forEach(this::deliverGap); return;
     }
 
     private void deliverGap(ListenerRegistration<K, V> to) {
- Object gap = new Object();
- if (to.isSynchronous()) {
-  try { tellOfGap(to); } catch (VirtualMachineError e) { fatal = e; }
- } else if (queuedGaps.putIfAbsent(to, gap) == null) {
-  asynchronous.execute(() -> { queuedGaps.remove(to, gap); if (registrations.contains(to)) { tellOfGap(to); } });
- }
-}
+        Object gap = new Object();
+        if (to.isSynchronous()) {
+            try {
+                tellOfGap(to);
+            } catch (VirtualMachineError e) {
+                fatal = e;
+            }
+        } else if (queuedGaps.putIfAbsent(to, gap) == null) {
+            asynchronous.execute(() -> {
+                queuedGaps.remove(to, gap);
+                if (registrations.contains(to)) {
+                    tellOfGap(to);
+                }
+            });
+        }
+    }
 
-/** A gap often coincides with an outage, in which the listener cannot reread the cache. */
-private void tellOfGap(ListenerRegistration<K, V> to) {
- if (!to.deliverGap(source) && retrying.add(to)) {
-  CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run).execute(() -> { retriedGaps.add(to); deliverSoon(); });
- }
-}
+    /** A gap often coincides with an outage, in which the listener cannot reread the cache. */
+    private void tellOfGap(ListenerRegistration<K, V> to) {
+        if (!to.deliverGap(source) && retrying.add(to)) {
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run)
+                    .execute(() -> {
+                        retriedGaps.add(to);
+                        deliverSoon();
+                    });
+        }
+    }
 
-private boolean isIdle() { return queue.isEmpty() && retriedGaps.isEmpty(); }
+    private boolean isIdle() {
+        return queue.isEmpty() && retriedGaps.isEmpty();
+    }
 
-/** Counts an event that waits for asynchronous listeners, and returns the task that releases it. */
+    /** Counts an event that waits for asynchronous listeners, and returns the task that releases it. */
     private Runnable countDecoded(ConcordEvent<K, V> event, Change change) {
         V old = change.after() == null ? null : event.getOldValue();
         long bytes = EventBacklogs.EVENT_OVERHEAD
                 + HeapEstimator.of(event.getKey(), change.key().length())
-                + HeapEstimator.of(
-                        event.getValue(), (int) EventBacklogs.length(change.after() == null ? change.before() : change.after()))
+                + HeapEstimator.of(event.getValue(), (int)
+                        EventBacklogs.length(change.after() == null ? change.before() : change.after()))
                 + (old == null ? 0 : HeapEstimator.of(old, (int) EventBacklogs.length(change.before())));
         backlog.addDecoded(change, bytes);
         return () -> backlog.add(-bytes);

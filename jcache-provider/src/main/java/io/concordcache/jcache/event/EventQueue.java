@@ -67,7 +67,10 @@ public final class EventQueue {
         unloggedDrops++;
         long now = System.nanoTime();
         if (now - logDropsNanos >= 0) {
-            LOG.warn("the listeners of cache '{}' missed {} change(s): their backlog exceeds the memory budget; make them faster, or raise memory.max", cache, unloggedDrops);
+            LOG.warn(
+                    "the listeners of cache '{}' missed {} change(s): their backlog exceeds the memory budget; make them faster, or raise memory.max",
+                    cache,
+                    unloggedDrops);
             unloggedDrops = 0;
             logDropsNanos = now + LOG_INTERVAL_NANOS;
         }
@@ -77,7 +80,9 @@ public final class EventQueue {
     public synchronized void addGap() {
         countGap();
         appendGap();
-        LOG.warn("the listeners of cache '{}' may have missed changes: no member has their history (see memory.max), a server runs 0.4.0, or the cache or its store was replaced", cache);
+        LOG.warn(
+                "the listeners of cache '{}' may have missed changes: no member has their history (see memory.max), a server runs 0.4.0, or the cache or its store was replaced",
+                cache);
     }
 
     private void appendGap() {
@@ -96,9 +101,11 @@ public final class EventQueue {
     }
 
     /** See {@link ChangeListener#isBacklogged}. */
-public boolean isBacklogged() { return backlog.isDrainingNearLimit(); }
+    public boolean isBacklogged() {
+        return backlog.isDrainingNearLimit();
+    }
 
-boolean isEmpty() {
+    boolean isEmpty() {
         return items.isEmpty();
     }
 

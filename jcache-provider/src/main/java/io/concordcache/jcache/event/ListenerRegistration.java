@@ -64,13 +64,27 @@ public final class ListenerRegistration<K, V> {
     }
 
     /** Tells the listener of a gap, if it asks for that. Returns false if it has met an outage, and must be told again. Only a {@link VirtualMachineError} is thrown. */
-boolean deliverGap(Cache<K, V> source) {
- try {
-  listener.run(target -> { if (target instanceof CacheEventGapListener gaps) { gaps.onGap(source); } });
- } catch (CacheUnavailableException e) { return false; } catch (Throwable e) { Log.of(EventDispatcher.class).warn("a listener of cache '{}' failed to handle a gap", source.getName(), ExceptionTranslator.userCause(e)); } return true; }
+    boolean deliverGap(Cache<K, V> source) {
+        try {
+            listener.run(target -> {
+                if (target instanceof CacheEventGapListener gaps) {
+                    gaps.onGap(source);
+                }
+            });
+        } catch (CacheUnavailableException e) {
+            return false;
+        } catch (Throwable e) {
+            Log.of(EventDispatcher.class)
+                    .warn(
+                            "a listener of cache '{}' failed to handle a gap",
+                            source.getName(),
+                            ExceptionTranslator.userCause(e));
+        }
+        return true;
+    }
 
-/**
- * Passes the event to the listener if the filter accepts it.
+    /**
+     * Passes the event to the listener if the filter accepts it.
      *
      * @throws CacheEntryListenerException wrapping anything that either throws, except a {@link VirtualMachineError}
      */

@@ -122,7 +122,7 @@ public final class AccessExpiry {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the nested future is composed
-private CompletableFuture<List<Outcome>> send(Bytes key, long version, Expiry ttl) {
+    private CompletableFuture<List<Outcome>> send(Bytes key, long version, Expiry ttl) {
         if (ttl.equals(forbiddenTtl)) {
             return extend(key, version, ttl);
         }

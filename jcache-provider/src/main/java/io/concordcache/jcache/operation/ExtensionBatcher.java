@@ -175,7 +175,8 @@ final class ExtensionBatcher {
             when = level < FeatureLevel.EXACT_EXPIRY
                     ? Condition.PRESENT
                     : new Condition.NotRemoved(
-                            read.version, age + client.store().operationTimeout().toMillis());
+                            read.version,
+                            age + client.store().operationTimeout().toMillis());
         }
         Mutation extend = new Mutation.Extend(expiry.toExtendBy(read.rule.onAccess()), age, read.deadlineMillis);
         return new Command.Write(client.cacheId(), key, when, extend);
@@ -199,7 +200,8 @@ final class ExtensionBatcher {
         for (Map.Entry<Bytes, Read> each : reads.entrySet()) {
             Bytes key = each.getKey();
             Read read = each.getValue();
-            if (level < FeatureLevel.DEFERRED_ACCESS || now - read.atMillis >= read.rule.onAccess().millis()) {
+            if (level < FeatureLevel.DEFERRED_ACCESS
+                    || now - read.atMillis >= read.rule.onAccess().millis()) {
                 remove(key, read);
             } else if (!read.isInFlight || isClosed) {
                 if (!batch.isEmpty() && size + sizeOf(key) > MAX_BATCH_BYTES) {

@@ -105,7 +105,8 @@ final class PolicyPuts {
             // Later updates that keep the deadline inherit the provisional one.
             boolean isInherited = !outcome.existed()
                     && ((Mutation.Put) writes.get(i).then()).expiry().equals(Expiry.UNCHANGED);
-            Condition when = isInherited ? notRemoved(outcome.afterVersion()) : new Condition.VersionIs(outcome.afterVersion());
+            Condition when =
+                    isInherited ? notRemoved(outcome.afterVersion()) : new Condition.VersionIs(outcome.afterVersion());
             if (!ttl.equals(Expiry.UNCHANGED)) {
                 corrections.add(write(writes.get(i).key(), when, new Mutation.Touch(ttl)));
             }

@@ -560,7 +560,9 @@ final class MemberComponents {
                 budgets.refresh(replica.members());
             }
             ticker.scheduleAt(state.nextDeadline());
-            if (cluster != null && state.level() >= Epochs.LEVEL && !replica.stateMachine().continuity().isKnown()) {
+            if (cluster != null
+                    && state.level() >= Epochs.LEVEL
+                    && !replica.stateMachine().continuity().isKnown()) {
                 ticker.scheduleAt(0); // only a command tells this start from another on the same directory
             }
         }

@@ -434,7 +434,8 @@ public final class MemberStore implements CacheStore {
     @Override
     public boolean checkLost(long cacheId, long rollbacksBefore, List<CacheInfo> remaining) {
         return supervisor.rollbacks().hasUndone(cacheId, rollbacksBefore)
-                || (components().replica.level() < Epochs.LEVEL && CacheStore.super.checkLost(cacheId, rollbacksBefore, remaining));
+                || (components().replica.level() < Epochs.LEVEL
+                        && CacheStore.super.checkLost(cacheId, rollbacksBefore, remaining));
     }
 
     @Override

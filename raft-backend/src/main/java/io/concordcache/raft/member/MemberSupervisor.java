@@ -105,7 +105,10 @@ final class MemberSupervisor implements AutoCloseable {
     }
 
     private static Response.History historyOf(MemberComponents incarnation) {
-        return incarnation.replica.stateMachine().history(Objects.requireNonNull(incarnation.monitor).guard().clusterId());
+        return incarnation
+                .replica
+                .stateMachine()
+                .history(Objects.requireNonNull(incarnation.monitor).guard().clusterId());
     }
 
     private void detectRollback(Response.History before, Response.History now) {

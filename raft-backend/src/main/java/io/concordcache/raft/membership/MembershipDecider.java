@@ -181,7 +181,9 @@ public final class MembershipDecider {
             return new Decision.Wait("no quorum yet: " + OperatorAdvice.starting(starting));
         }
         List<Member> silent = peers.silentVoters();
-        boolean mayBeSlow = !silent.isEmpty() && !peers.isLost(peers.own()) && !peers.hasDisplacedVoter()
+        boolean mayBeSlow = !silent.isEmpty()
+                && !peers.isLost(peers.own())
+                && !peers.hasDisplacedVoter()
                 && !hasPassed(FIRST_START_TIMEOUT, leaderSeenAt, nowNanos);
         if (mayBeSlow && (isFirstStart || peers.hasOnlyEmptyLogs())) {
             return new Decision.Wait(OperatorAdvice.firstStart(silent));

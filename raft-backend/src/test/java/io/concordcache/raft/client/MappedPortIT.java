@@ -244,7 +244,12 @@ class MappedPortIT {
                 MemberChannels channels = new MemberChannels(
                         TcpForwarder.CLIENT_CLUSTER, LinkCompression.OFF, null, null, Traces.none())) {
             ResponseStream stream = channels.subscribe(
-                    balancer.address(), new Request.Subscribe(cache), false, new StreamFilter(7, Set.of(), false), heard::add, failure -> {});
+                    balancer.address(),
+                    new Request.Subscribe(cache),
+                    false,
+                    new StreamFilter(7, Set.of(), false),
+                    heard::add,
+                    failure -> {});
             stream.request(2);
             await().until(() -> heard.size() == 1);
             balancer.switchTo(listening.get(leader));

@@ -225,7 +225,8 @@ class ClusterIT {
                 cluster.members().forEach(member -> cluster.stop(member.id()));
                 try (MemberStore again = MemberStore.open(cluster.settings(behind, false))) {
                     // It knows the cache from its snapshot, and no leader yet.
-                    await().atMost(20, TimeUnit.SECONDS).until(() -> again.stateMachine().state().exists(cache));
+                    await().atMost(20, TimeUnit.SECONDS)
+                            .until(() -> again.stateMachine().state().exists(cache));
                     var unused = cluster.startMember(cluster.members().get(1));
                     await().atMost(60, TimeUnit.SECONDS).ignoreExceptions().until(() -> {
                         put(client, cache, "next", "v");

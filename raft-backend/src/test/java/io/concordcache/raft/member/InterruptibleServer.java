@@ -7,19 +7,33 @@ import java.util.List;
 
 /** The addresses of one server behind a proxy that a test can take away. */
 public final class InterruptibleServer implements AutoCloseable {
- private final List<Member> addresses = LocalCluster.freeMembers("proxy", "server");
- private SlowProxy proxy = connect();
+    private final List<Member> addresses = LocalCluster.freeMembers("proxy", "server");
+    private SlowProxy proxy = connect();
 
- public InterruptibleServer() throws IOException {}
+    public InterruptibleServer() throws IOException {}
 
- private SlowProxy connect() throws IOException { return new SlowProxy(addresses.get(0).port(), addresses.get(1).port()); }
+    private SlowProxy connect() throws IOException {
+        return new SlowProxy(addresses.get(0).port(), addresses.get(1).port());
+    }
 
- public URI memberUri() { return URI.create("concord:local?member=a&members=a=" + addresses.get(0).address() + "&listen=" + addresses.get(1).address()); }
+    public URI memberUri() {
+        return URI.create("concord:local?member=a&members=a=" + addresses.get(0).address() + "&listen="
+                + addresses.get(1).address());
+    }
 
- public URI clientUri() { return URI.create("concord://" + addresses.get(0).address()); }
+    public URI clientUri() {
+        return URI.create("concord://" + addresses.get(0).address());
+    }
 
- /** Runs the action while no client has a connection. */
- public void withoutClients(Runnable action) throws IOException { proxy.close(); action.run(); proxy = connect(); }
+    /** Runs the action while no client has a connection. */
+    public void withoutClients(Runnable action) throws IOException {
+        proxy.close();
+        action.run();
+        proxy = connect();
+    }
 
- @Override public void close() throws IOException { proxy.close(); }
+    @Override
+    public void close() throws IOException {
+        proxy.close();
+    }
 }

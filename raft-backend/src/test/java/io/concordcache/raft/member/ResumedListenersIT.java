@@ -81,7 +81,8 @@ class ResumedListenersIT {
 
     /** Its buffers are smaller than the events of the bulk operations. */
     private static MemberSettings withSmallBudget(MemberSettings settings) {
-        return RecordCopier.with(settings, Map.of("limits", new SizeLimits(1 << 10, 1 << 20, 3 << 20, MemoryLimit.ofBytes(64 << 20))));
+        return RecordCopier.with(
+                settings, Map.of("limits", new SizeLimits(1 << 10, 1 << 20, 3 << 20, MemoryLimit.ofBytes(64 << 20))));
     }
 
     private static ClientStore connect(LocalCluster to) {
@@ -139,8 +140,9 @@ class ResumedListenersIT {
     void bulkOperationsDeliverAllTheirChanges() {
         long cache = create("bulk");
         Recorder ofClient = new Recorder(client, cache);
-        List<Bytes> keys =
-                IntStream.range(0, 2_000).mapToObj(i -> TextCache.bytes("k" + i)).toList();
+        List<Bytes> keys = IntStream.range(0, 2_000)
+                .mapToObj(i -> TextCache.bytes("k" + i))
+                .toList();
 
         for (Mutation each : List.of(new Mutation.Put(Bytes.wrap(new byte[5_000]), Expiry.BY_RULE), Mutation.REMOVE)) {
             var unused = client.executeAll(new Command.Batch(
@@ -184,8 +186,9 @@ class ResumedListenersIT {
 
         ofMember.assertChainOf(41);
         await().atMost(PATIENCE).until(() -> behind.stateMachine().snapshotIndex() > applied);
-        await().atMost(PATIENCE).ignoreException(StoreUnavailableException.class).untilAsserted(
-                () -> TextCache.put(behind, cache, "k", "last"));
+        await().atMost(PATIENCE)
+                .ignoreException(StoreUnavailableException.class)
+                .untilAsserted(() -> TextCache.put(behind, cache, "k", "last"));
         ofMember.assertChainOf(42);
     }
 

@@ -45,8 +45,16 @@ import java.util.function.Consumer;
 /** Shards without replication or sockets, each with its own clock. A test runs the coordinator's rounds, and can stop shards. */
 public final class LocalShards implements AutoCloseable {
     /** The methods of a client that send no request. */
-    private static final Set<String> LOCAL_METHODS =
-            Set.of("nowMillis", "lastStamp", "loadStamp", "metrics", "memory", "outage", "fatalError", "sqlChanges", "rollbacks");
+    private static final Set<String> LOCAL_METHODS = Set.of(
+            "nowMillis",
+            "lastStamp",
+            "loadStamp",
+            "metrics",
+            "memory",
+            "outage",
+            "fatalError",
+            "sqlChanges",
+            "rollbacks");
 
     private final Map<String, Shard> shards = new ConcurrentHashMap<>();
     private final List<RoutingStore> clients = new ArrayList<>();

@@ -66,7 +66,8 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
                 () -> {
                     CacheStore serving = store.get();
                     bytes.keepTemplatesIn(serving.memory().nearCaches());
-                    events.open(settings.cache(), serving); return serving;
+                    events.open(settings.cache(), serving);
+                    return serving;
                 },
                 settings,
                 events);
@@ -169,7 +170,12 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
     // Events
 
     /** Runs on the event thread. */
-    private void publish(EventQueue.Item item) { Change change = item.change(); if (change == null) { publisher.publishEvent(new SessionEventGapEvent(this)); return; }
+    private void publish(EventQueue.Item item) {
+        Change change = item.change();
+        if (change == null) {
+            publisher.publishEvent(new SessionEventGapEvent(this));
+            return;
+        }
         boolean isNew = change.kind() == Change.Kind.CREATED;
         Entry entry = isNew ? change.after() : change.before();
         if (entry == null || !(SessionValue.of(entry.value()) instanceof SessionValue.State state)) {

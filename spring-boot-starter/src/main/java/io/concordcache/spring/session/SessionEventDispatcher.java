@@ -26,7 +26,9 @@ final class SessionEventDispatcher implements ChangeListener, AutoCloseable {
 
     private final Consumer<EventQueue.Item> consumer;
     private final Runnable onPossibleLoss;
-    private final ExecutorService thread; private final AtomicBoolean isScheduled = new AtomicBoolean(); private @Nullable EventQueue queue;
+    private final ExecutorService thread;
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private @Nullable EventQueue queue;
 
     /**
      * @param onPossibleLoss runs when the cache may have been destroyed; must not block
@@ -43,13 +45,23 @@ final class SessionEventDispatcher implements ChangeListener, AutoCloseable {
     }
 
     /** Must precede the subscription. */
-synchronized void open(String cache, CacheStore store) { if (queue == null) { queue = new EventQueue(cache, store, new EventBacklogs(store.memory())); } }
+    synchronized void open(String cache, CacheStore store) {
+        if (queue == null) {
+            queue = new EventQueue(cache, store, new EventBacklogs(store.memory()));
+        }
+    }
 
-private synchronized EventQueue queue() { return Objects.requireNonNull(queue); }
+    private synchronized EventQueue queue() {
+        return Objects.requireNonNull(queue);
+    }
 
-@Override public void changed(Change change) {
+    @Override
+    public void changed(Change change) {
         switch (change.kind()) {
-            case CREATED, REMOVED, EXPIRED, EVICTED -> { var unused = queue().add(change); deliverSoon(); }
+            case CREATED, REMOVED, EXPIRED, EVICTED -> {
+                var unused = queue().add(change);
+                deliverSoon();
+            }
             case DESTROYED -> onPossibleLoss.run();
             case UPDATED, TOUCHED, CLEARED, ATTACHED, DETACHED, SLOTS_RELEASED, SLOTS_ACTIVATED, SLOTS_CLEARED -> {}
         }
@@ -66,37 +78,50 @@ private synchronized EventQueue queue() { return Objects.requireNonNull(queue); 
     }
 
     @Override
-    public void missed() { queue().addGap(); deliverSoon();
+    public void missed() {
+        queue().addGap();
+        deliverSoon();
         onPossibleLoss.run();
     }
 
     private void deliverSoon() {
         try {
-            if (isScheduled.compareAndSet(false, true)) { thread.execute(this::deliverQueued); }
+            if (isScheduled.compareAndSet(false, true)) {
+                thread.execute(this::deliverQueued);
+            }
         } catch (RejectedExecutionException e) {
             queue().close(); // the application is shutting down
         }
     }
 
-private void deliverQueued() {
- isScheduled.set(false);
- for (EventQueue.Item item = queue().poll(); item != null; item = queue().poll()) {
-  try { consumer.accept(item); } catch (RuntimeException e) {
-   if (!thread.isShutdown()) { LOG.warn("A session listener failed", e); }
-  } catch (Error e) {
-   deliverSoon(); // on the next thread
-   throw e;
-  } finally {
-   Change change = item.change();
-   if (change != null) { queue().release(change); }
-  }
- }
-}
+    private void deliverQueued() {
+        isScheduled.set(false);
+        for (EventQueue.Item item = queue().poll(); item != null; item = queue().poll()) {
+            try {
+                consumer.accept(item);
+            } catch (RuntimeException e) {
+                if (!thread.isShutdown()) {
+                    LOG.warn("A session listener failed", e);
+                }
+            } catch (Error e) {
+                deliverSoon(); // on the next thread
+                throw e;
+            } finally {
+                Change change = item.change();
+                if (change != null) {
+                    queue().release(change);
+                }
+            }
+        }
+    }
 
     @Override
-    public boolean isBacklogged() { return queue().isBacklogged(); }
+    public boolean isBacklogged() {
+        return queue().isBacklogged();
+    }
 
-@Override public boolean isAwaited() {
+    @Override
+    public boolean isAwaited() {
         return false;
     }
 

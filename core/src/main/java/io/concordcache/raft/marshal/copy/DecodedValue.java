@@ -16,7 +16,8 @@ public abstract class DecodedValue<V> {
     private final long version;
     private final long expiresAtMillis;
 
-    // A store that was rolled back may reuse a version. The identity of the bytes usually saves computing their checksum.
+    // A store that was rolled back may reuse a version. The identity of the bytes usually saves computing their
+    // checksum.
     private final int checksum;
     private final int bytesIdentity;
 

@@ -159,7 +159,8 @@ final class MergedFeed implements CacheStore.Subscription {
 
     private void subscribe(ShardConnection shard) {
         long shardId = shard.shard().id();
-        CacheStore.Subscription subscription = shard.store().subscribe(router.partitionId(), listenerOf(shardId, shard.store()));
+        CacheStore.Subscription subscription =
+                shard.store().subscribe(router.partitionId(), listenerOf(shardId, shard.store()));
         try {
             ShardState state = shard.store().shardState();
             Partition partition = state.partition(router.partitionId());
@@ -213,11 +214,17 @@ final class MergedFeed implements CacheStore.Subscription {
             }
 
             @Override
-            public boolean isBacklogged() { return listener.isBacklogged(); }
+            public boolean isBacklogged() {
+                return listener.isBacklogged();
+            }
 
-@Override public boolean isSynchronous() { return listener.isSynchronous(); }
+            @Override
+            public boolean isSynchronous() {
+                return listener.isSynchronous();
+            }
 
-@Override public boolean isAwaited() {
+            @Override
+            public boolean isAwaited() {
                 return isAwaited;
             }
 

@@ -131,8 +131,9 @@ public final class MemberAdmin implements ClusterAdmin {
                 .findFirst()
                 .orElse(null);
         boolean isStarting = !monitor.hasServed() && levels.level() < FeatureLevel.LATEST;
-        List<MemberStatus> members =
-                leader != null && isStarting ? answers.stream().map(this::markedIfOwn).toList() : answers;
+        List<MemberStatus> members = leader != null && isStarting
+                ? answers.stream().map(this::markedIfOwn).toList()
+                : answers;
         return activity.addTo(new ClusterStatus(
                 settings.clusterName(), leader, term, members, own.clusterId().text(), levels.level()));
     }

@@ -266,9 +266,7 @@ public final class ChangeHistory {
     private boolean keeps(Batch oldest, long now, long limit) {
         long age = now - oldest.nanos;
         return (bytes <= limit && age <= MAX_AGE_NANOS)
-                || (age <= MAX_UNREAD_AGE_NANOS
-                        && isUnread(oldest)
-                        && bytes - exemptBytes <= account.peakLimit());
+                || (age <= MAX_UNREAD_AGE_NANOS && isUnread(oldest) && bytes - exemptBytes <= account.peakLimit());
     }
 
     private static boolean isUnread(Batch batch) {

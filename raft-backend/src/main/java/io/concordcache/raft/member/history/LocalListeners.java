@@ -79,7 +79,8 @@ public final class LocalListeners {
             isPublishing = true;
             long deadline = System.nanoTime() + CATCH_UP_NANOS;
             for (long cacheId : cacheIds()) {
-                if (!catchUp(from, snapshot, deadline, at -> peers.apply(new Request.ReadChanges(cacheId, at, snapshot)))) {
+                if (!catchUp(
+                        from, snapshot, deadline, at -> peers.apply(new Request.ReadChanges(cacheId, at, snapshot)))) {
                     hasMissed = true;
                     subscriptions.publishMissed(cacheId);
                 }
@@ -89,7 +90,10 @@ public final class LocalListeners {
     }
 
     private boolean catchUp(
-            ChangeCursor from, ChangeCursor to, long deadline, Function<ChangeCursor, CompletableFuture<Response>> pages) {
+            ChangeCursor from,
+            ChangeCursor to,
+            long deadline,
+            Function<ChangeCursor, CompletableFuture<Response>> pages) {
         ChangeCursor at = from;
         try {
             while (to.isAfter(at)

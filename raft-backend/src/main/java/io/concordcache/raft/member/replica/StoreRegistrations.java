@@ -12,7 +12,6 @@ import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Traces;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.logging.Handler;
 import org.jspecify.annotations.Nullable;
 
 /**

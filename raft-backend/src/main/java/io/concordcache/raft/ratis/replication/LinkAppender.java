@@ -433,7 +433,8 @@ public final class LinkAppender extends LogAppenderBase {
         String follower = getFollower().getName();
         boolean isLogged = snapshotLog.tryAcquire();
         if (isLogged) {
-            LOG.info("{} needs the snapshot at {}{}", follower, snapshot.getTermIndex(), snapshotLog.suppressedSuffix());
+            LOG.info(
+                    "{} needs the snapshot at {}{}", follower, snapshot.getTermIndex(), snapshotLog.suppressedSuffix());
         }
         try {
             new SnapshotSender(this, this::connect, snapshot, heartbeats::progressed).send(clusterId.get());

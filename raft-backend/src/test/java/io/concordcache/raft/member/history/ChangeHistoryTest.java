@@ -44,7 +44,8 @@ class ChangeHistoryTest {
     private List<Change> expire(long cacheId, long index, int count) {
         Entry old = Entry.of(Bytes.wrap(new byte[10_000]), 1, Expiry.NEVER);
         List<Change> changes = IntStream.range(0, count)
-                .mapToObj(i -> new Change(Change.Kind.EXPIRED, cacheId, TextCache.bytes("k" + i), old, null, 10 * index))
+                .mapToObj(
+                        i -> new Change(Change.Kind.EXPIRED, cacheId, TextCache.bytes("k" + i), old, null, 10 * index))
                 .toList();
         history.append(index, 10 * index, changes);
         return changes;
