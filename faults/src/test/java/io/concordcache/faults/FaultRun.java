@@ -442,7 +442,8 @@ final class FaultRun {
 
     /** Some fail, because of a fault or because their cache does not exist yet. */
     private void checkAlterations() {
-        List<String> responses = alterations.stream().map(each -> each.getNow("late")).toList();
+        List<String> responses =
+                alterations.stream().map(each -> each.getNow("late")).toList();
         long done = responses.stream().filter("ok"::equals).count();
         out.println("caches were altered " + done + " times");
         if (done == 0 && faults.size() > nodes.all().size()) {

@@ -399,7 +399,8 @@ final class NodeMain {
 
     /** Gives new entries a TTL that updates keep. A bound would let the memory budget evict entries. */
     private String alter(String name, long days) {
-        ExpiryRule rule = new ExpiryRule(Expiry.after(TimeUnit.DAYS.toMillis(days)), Expiry.UNCHANGED, Expiry.UNCHANGED);
+        ExpiryRule rule =
+                new ExpiryRule(Expiry.after(TimeUnit.DAYS.toMillis(days)), Expiry.UNCHANGED, Expiry.UNCHANGED);
         var unused = Definitions.change(
                 store,
                 name,

@@ -28,7 +28,8 @@ final class EventHistory {
             return;
         }
         if (last != replaced) {
-            report("put " + put + " of " + key + " replaced put " + replaced + ", but the last event was of put " + last);
+            report("put " + put + " of " + key + " replaced put " + replaced + ", but the last event was of put "
+                    + last);
         }
         received.set(put);
         latest.put(key, put);

@@ -90,7 +90,9 @@ final class ListenerApplication {
                 case "check" -> check();
                 case "puts" -> "ok " + acknowledged.get();
                 case "server" ->
-                    "ok " + ClientInternals.server(((StoreHolder) manager).store()).address();
+                    "ok "
+                            + ClientInternals.server(((StoreHolder) manager).store())
+                                    .address();
                 default -> "unknown command " + words[1];
             };
         } catch (RuntimeException e) {
@@ -133,7 +135,8 @@ final class ListenerApplication {
     /** Throws if a put has failed unexpectedly. */
     private String stopWriters() {
         isStopping = true;
-        writers.forEach(writer -> writer.orTimeout(DELIVERY_NANOS, TimeUnit.NANOSECONDS).join());
+        writers.forEach(
+                writer -> writer.orTimeout(DELIVERY_NANOS, TimeUnit.NANOSECONDS).join());
         return "ok";
     }
 
@@ -166,7 +169,9 @@ final class ListenerApplication {
     private List<Integer> readAll(long deadline) {
         while (true) {
             try {
-                return cache.getAll(KEYS).values().stream().map(Integer::valueOf).toList();
+                return cache.getAll(KEYS).values().stream()
+                        .map(Integer::valueOf)
+                        .toList();
             } catch (CacheUnavailableException e) {
                 if (System.nanoTime() - deadline > 0) {
                     throw e;

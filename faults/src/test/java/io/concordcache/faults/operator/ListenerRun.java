@@ -234,9 +234,10 @@ public final class ListenerRun {
 
     private Optional<Member> leader() {
         AdminClient.Reply status = new AdminClient(members.get(0)).get("/v1/status");
-        return Membership.ifSettled(status.body(), List.of()).flatMap(membership -> members.stream()
-                .filter(member -> "leader".equals(membership.roles().get(member.name())))
-                .findFirst());
+        return Membership.ifSettled(status.body(), List.of())
+                .flatMap(membership -> members.stream()
+                        .filter(member -> "leader".equals(membership.roles().get(member.name())))
+                        .findFirst());
     }
 
     private void check(String step) {
