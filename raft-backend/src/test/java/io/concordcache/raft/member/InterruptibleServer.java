@@ -8,13 +8,10 @@ import java.util.List;
 /** The addresses of one server behind a proxy that a test can take away. */
 public final class InterruptibleServer implements AutoCloseable {
     private final List<Member> addresses = LocalCluster.freeMembers("proxy", "server");
-    private SlowProxy proxy = connect();
+    private final SlowProxy proxy =
+            new SlowProxy(addresses.get(0).port(), addresses.get(1).port());
 
     public InterruptibleServer() throws IOException {}
-
-    private SlowProxy connect() throws IOException {
-        return new SlowProxy(addresses.get(0).port(), addresses.get(1).port());
-    }
 
     public URI memberUri() {
         return URI.create("concord:local?member=a&members=a=" + addresses.get(0).address() + "&listen="
@@ -27,9 +24,7 @@ public final class InterruptibleServer implements AutoCloseable {
 
     /** Runs the action while no client has a connection. */
     public void withoutClients(Runnable action) throws IOException {
-        proxy.close();
-        action.run();
-        proxy = connect();
+        proxy.cutDuring(action);
     }
 
     @Override

@@ -34,6 +34,7 @@ public final class SlowProxy implements AutoCloseable {
     private volatile CompletableFuture<?> grpcRelease = CompletableFuture.completedFuture(null);
     private volatile CompletableFuture<?> resumed = CompletableFuture.completedFuture(null);
     private volatile boolean hasHeld;
+    private volatile boolean isCut;
 
     public SlowProxy(int from, int to) throws IOException {
         server.setReuseAddress(true);
@@ -101,7 +102,7 @@ public final class SlowProxy implements AutoCloseable {
     private void accept(int to) {
         try {
             while (true) {
-                Socket caller = server.accept();
+                Socket caller = acceptUnlessCut();
                 sockets.add(caller);
                 start(() -> serve(caller, to));
             }
@@ -152,6 +153,26 @@ public final class SlowProxy implements AutoCloseable {
         } catch (IOException e) {
             // either side has closed
         }
+    }
+
+    private Socket acceptUnlessCut() throws IOException {
+        while (true) {
+            Socket accepted = server.accept();
+            if (!isCut) {
+                return accepted;
+            }
+            accepted.close();
+        }
+    }
+
+    /** Closes all connections, and each new one while the action runs. Keeps the port. */
+    void cutDuring(Runnable action) throws IOException {
+        isCut = true;
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+        action.run();
+        isCut = false;
     }
 
     @Override
