@@ -3,6 +3,7 @@ package io.concordcache.raft.shard;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
@@ -40,6 +41,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Shards without replication or sockets, each with its own clock. A test runs the coordinator's rounds, and can stop shards. */
@@ -72,6 +74,9 @@ public final class LocalShards implements AutoCloseable {
 
         /** Runs before each call of a client, with the name of the method. */
         volatile Consumer<String> beforeCall = method -> {};
+
+        /** Passes each change to each subscriber. */
+        volatile BiConsumer<ChangeListener, Change> delivery = ChangeListener::changed;
 
         private CacheStore connect() {
             AtomicBoolean closed = new AtomicBoolean();
@@ -121,7 +126,7 @@ public final class LocalShards implements AutoCloseable {
             Object feed = new Object();
             CacheStore.Subscription subscription = store.subscribe(cacheId, change -> {
                 synchronized (feed) {
-                    listener.changed(change);
+                    delivery.accept(listener, change);
                 }
             });
             return () -> {

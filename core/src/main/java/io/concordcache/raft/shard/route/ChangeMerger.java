@@ -1,5 +1,6 @@
 package io.concordcache.raft.shard.route;
 
+import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.SlotArrival;
@@ -8,6 +9,7 @@ import io.concordcache.raft.store.ChangeListener;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +68,17 @@ final class ChangeMerger {
     /** Returns the approximate heap use of the changes that wait. */
     long heldBytes() {
         return heldBytes;
+    }
+
+    boolean holdsChangesOf(long shardId) {
+        return !source(shardId).held.isEmpty();
+    }
+
+    /** Returns whether a change of one of these keys waits. */
+    boolean holdsAny(Set<Bytes> keys) {
+        return sources.values().stream()
+                .flatMap(source -> source.held.stream())
+                .anyMatch(change -> keys.contains(change.key()));
     }
 
     private static long size(Change change) {

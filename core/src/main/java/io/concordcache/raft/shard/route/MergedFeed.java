@@ -1,12 +1,14 @@
 package io.concordcache.raft.shard.route;
 
 import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotArrival;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
+import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.Subscriptions;
 import java.util.EnumSet;
@@ -21,6 +23,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Subscribes one listener to every shard of a partitioned cache, including shards that are added later. Thread-safe. */
@@ -28,7 +31,7 @@ final class MergedFeed implements CacheStore.Subscription {
     /** How long changes wait for another shard's, and a new subscription for a shard; then the listener is told what it missed. */
     private static final long WAIT_MILLIS = 1_500;
 
-    /** Changes wait this long, which covers a failover or a pause, unless they hold up a write or exceed {@link #MAX_HELD_BYTES}. */
+    /** Changes wait this long, which covers a failover or a pause, unless they exceed {@link #MAX_HELD_BYTES}. */
     private static final long LONG_WAIT_MILLIS = 15_000;
 
     private static final long MAX_HELD_BYTES = 8 << 20;
@@ -55,7 +58,6 @@ final class MergedFeed implements CacheStore.Subscription {
     private final Map<ShardConnection, Optional<CacheStore.Subscription>> subscriptions = new ConcurrentHashMap<>();
 
     private volatile CompletableFuture<Void> released = NOTHING_HELD;
-    private volatile boolean holdsUpWrite;
     private volatile boolean opened;
     private volatile boolean closed;
 
@@ -215,7 +217,7 @@ final class MergedFeed implements CacheStore.Subscription {
 
             @Override
             public boolean isBacklogged() {
-                return listener.isBacklogged();
+                return listener.isBacklogged() || holdsMuchOf(shardId);
             }
 
             @Override
@@ -245,6 +247,16 @@ final class MergedFeed implements CacheStore.Subscription {
         };
     }
 
+    /** Returns whether a shard's further changes should wait in its history rather than here. */
+    private boolean holdsMuchOf(long shardId) {
+        if (released.isDone()) {
+            return false;
+        }
+        synchronized (this) {
+            return merger.heldBytes() > MAX_HELD_BYTES / 2 && merger.holdsChangesOf(shardId);
+        }
+    }
+
     /** Bounds the wait of held changes. Called with the lock held. */
     private void watchHeld() {
         Change held = merger.firstHeld();
@@ -252,7 +264,6 @@ final class MergedFeed implements CacheStore.Subscription {
             released.complete(null);
         } else if (!held.equals(timed)) {
             if (released.isDone()) {
-                holdsUpWrite = false;
                 released = new CompletableFuture<>();
             }
             checkLater(held, 0);
@@ -270,7 +281,6 @@ final class MergedFeed implements CacheStore.Subscription {
             return;
         }
         boolean mayWaitLong = needsHistory
-                && !holdsUpWrite
                 && merger.heldBytes() <= MAX_HELD_BYTES
                 && subscribedBefore.contains(SlotArrival.of(held).source());
         if (waitedMillis < (mayWaitLong ? LONG_WAIT_MILLIS : WAIT_MILLIS)) {
@@ -281,13 +291,27 @@ final class MergedFeed implements CacheStore.Subscription {
         }
     }
 
-    /** Completes when the listener has received the changes that are held now, if writes wait for it. */
-    CompletableFuture<Void> delivered() {
-        CompletableFuture<Void> delivered = isAwaited ? released : NOTHING_HELD;
-        if (!delivered.isDone()) {
-            holdsUpWrite = true;
+    /** Completes when a synchronous listener has received the changes of an applied command; fails after the operation timeout. */
+    CompletableFuture<Void> delivered(Command command) {
+        CompletableFuture<Void> held = released;
+        if (held.isDone() || !isAwaited || !listener.isSynchronous() || !holdsChangesOf(command)) {
+            return NOTHING_HELD;
         }
-        return delivered;
+        long millis = router.directory().home().store().operationTimeout().toMillis();
+        return held.copy().orTimeout(millis, TimeUnit.MILLISECONDS).exceptionally(timeout -> {
+            throw new OutcomeUnknownException(
+                    "the write was applied, but its synchronous listeners have waited " + millis
+                            + " ms for the earlier events of a shard whose slots have moved",
+                    timeout);
+        });
+    }
+
+    private synchronized boolean holdsChangesOf(Command command) {
+        if (command instanceof Command.Batch batch) {
+            return merger.holdsAny(
+                    batch.writes().stream().map(Command.Write::key).collect(Collectors.toSet()));
+        }
+        return !(command instanceof Command.Write write) || merger.holdsAny(Set.of(write.key()));
     }
 
     @Override

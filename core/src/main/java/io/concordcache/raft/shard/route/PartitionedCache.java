@@ -53,8 +53,10 @@ final class PartitionedCache {
         return writes.submit(command, stamps).thenCompose(outcomes -> {
             CompletableFuture<List<Outcome>> done = CompletableFuture.completedFuture(outcomes);
             for (MergedFeed feed : feeds) {
-                CompletableFuture<Void> delivered = feed.delivered();
-                done = delivered.isDone() ? done : done.thenCombine(delivered, (same, none) -> same);
+                CompletableFuture<Void> delivered = feed.delivered(command);
+                if (!delivered.isDone() || delivered.isCompletedExceptionally()) {
+                    done = done.thenCombine(delivered, (same, none) -> same);
+                }
             }
             return done;
         });

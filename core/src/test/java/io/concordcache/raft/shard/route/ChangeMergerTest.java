@@ -135,4 +135,14 @@ class ChangeMergerTest {
 
         assertThat(delivered).containsExactly("CLEARED 1", "DESTROYED 3");
     }
+
+    @Test
+    void aReplacedLogMayHaveAnEarlierClock() {
+        ChangeMerger merger = merger();
+        merger.start(A, 100);
+        merger.rolledBack(A);
+        merger.changed(A, update(5));
+
+        assertThat(delivered).containsExactly("UPDATED 5");
+    }
 }
