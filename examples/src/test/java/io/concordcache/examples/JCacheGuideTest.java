@@ -2,6 +2,7 @@ package io.concordcache.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.jcache.CacheEventGapListener;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordConfiguration;
 import io.concordcache.jcache.Load;
@@ -21,6 +22,7 @@ import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.Caching;
 import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
+import javax.cache.event.CacheEntryEvent;
 import javax.cache.event.CacheEntryUpdatedListener;
 import javax.cache.expiry.TouchedExpiryPolicy;
 import javax.cache.integration.CacheLoader;
@@ -160,6 +162,30 @@ class JCacheGuideTest {
         prices.put("tea", 3);
         prices.put("tea", 4);
         assertThat(changed).containsExactly("tea");
+    }
+
+    @Test
+    void aListenerRereadsAfterAGap() {
+        Map<String, Integer> shown = new ConcurrentHashMap<>(Map.of("tea", 2));
+        class PriceBoard implements CacheEntryUpdatedListener<String, Integer>, CacheEventGapListener {
+            @Override
+            public void onUpdated(Iterable<CacheEntryEvent<? extends String, ? extends Integer>> events) {
+                events.forEach(event -> shown.replace(event.getKey(), event.getValue()));
+            }
+
+            @Override
+            public void onGap(Cache<?, ?> cache) {
+                shown.putAll(prices.getAll(shown.keySet()));
+            }
+        }
+        PriceBoard board = new PriceBoard();
+        prices.put("tea", 3);
+        prices.registerCacheEntryListener(new MutableCacheEntryListenerConfiguration<>(() -> board, null, false, true));
+
+        board.onGap(prices);
+        assertThat(shown).containsEntry("tea", 3);
+        prices.put("tea", 4);
+        assertThat(shown).containsEntry("tea", 4);
     }
 
     @Test
