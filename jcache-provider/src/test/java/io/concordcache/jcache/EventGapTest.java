@@ -25,6 +25,7 @@ import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
 import javax.cache.configuration.MutableConfiguration;
 import javax.cache.event.CacheEntryCreatedListener;
 import javax.cache.event.CacheEntryEvent;
+import javax.cache.event.CacheEntryExpiredListener;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -63,7 +64,7 @@ class EventGapTest extends JCacheFixture {
         return URI.create("concord:local?memory.max=4MB&caches.default.compression=lz4");
     }
 
-    private static List<Object> listen(Cache<Object, Object> cache, boolean isSynchronous, Runnable before) {
+    static List<Object> listen(Cache<Object, Object> cache, boolean isSynchronous, Runnable before) {
         Listener listener = new Listener(before, new CopyOnWriteArrayList<>());
         cache.registerCacheEntryListener(
                 new MutableCacheEntryListenerConfiguration<>(() -> listener, null, false, isSynchronous));
@@ -155,6 +156,36 @@ class EventGapTest extends JCacheFixture {
             await().atMost(java.time.Duration.ofSeconds(50)).until(() -> heard.size() == 400 || heard.contains(GAP));
             assertThat(heard).doesNotContain(GAP);
             assertThat(peak.get()).isLessThan(memory.maxBytes());
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aClientReceivesAMassExpiry() throws IOException {
+        String address = RolesFixture.freeAddresses().get(0);
+        try (CacheManager server = manager("concord:local?memory.max=32MB&members=" + address);
+                CacheManager client = manager("concord://" + address + "?memory.max=4MB")) {
+            Cache<Object, Object> cache = server.createCache(
+                    name,
+                    ConcordConfiguration.builder(Object.class, Object.class)
+                            .timeToLive(java.time.Duration.ofMillis(100))
+                            .build());
+            List<Object> heard = new CopyOnWriteArrayList<>();
+            CacheEntryExpiredListener<Object, Object> listener =
+                    events -> events.forEach(event -> heard.add(event.getKey()));
+            client.getCache(name)
+                    .registerCacheEntryListener(
+                            new MutableCacheEntryListenerConfiguration<>(() -> listener, null, true, false));
+            byte[] value = new byte[2_000];
+            new Random(1).nextBytes(value);
+
+            cache.putAll(IntStream.range(0, 3_000).boxed().collect(Collectors.toMap(key -> key, key -> value)));
+
+            await().atMost(java.time.Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(heard.size()).isEqualTo(3_000));
+            assertThat(heard).doesNotHaveDuplicates();
+            assertThat(client.getCache(name).unwrap(ConcordCache.class).eventGaps())
+                    .isZero();
         }
     }
 }

@@ -28,6 +28,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -445,6 +446,10 @@ public abstract class TransactionRulesContract {
     public void listenersSeeTheRemovalsOfAClear() {
         methods.clear(NOTHING);
         read(newKey());
+        byte[] row = new byte[5_000];
+        new Random(1).nextBytes(row);
+        manager.getCache("prices") // several pages of events
+                .putAll(IntStream.range(0, 300).boxed().collect(Collectors.toMap(i -> newKey(), i -> row)));
         AtomicInteger removals = new AtomicInteger();
         CacheEntryRemovedListener<Object, Object> listener =
                 events -> events.forEach(event -> removals.incrementAndGet());
@@ -456,7 +461,7 @@ public abstract class TransactionRulesContract {
         methods.transactionalClear(NOTHING);
 
         cache.deregisterCacheEntryListener(registration);
-        assertThat(removals).hasValue(1);
+        assertThat(removals).hasValue(301);
     }
 
     @Test
