@@ -1,6 +1,5 @@
 package io.concordcache.jcache;
 
-import io.concordcache.jcache.event.EventBacklogs;
 import io.concordcache.jcache.event.EventDispatcher;
 import io.concordcache.jcache.event.ListenerRegistration;
 import io.concordcache.jcache.management.CacheBeans;
@@ -130,8 +129,7 @@ final class CacheComponents<K, V> {
         writes = new WritePath<>(client, binding, expiry, loaderAndWriter, locks, reads);
         updates = new UpdatePath(client, expiry);
         processors = new ProcessorPath<>(binding, expiry, loaderAndWriter, reads, writes);
-        EventBacklogs backlogs = manager.node().shared(EventBacklogs.class, () -> new EventBacklogs(store.memory()));
-        events = new EventDispatcher<>(facade, store, cacheId, binding, manager.executor(), backlogs);
+        events = new EventDispatcher<>(facade, store, cacheId, binding, manager.executor(), store::followRecreation);
         async = new AsyncOperations<>(this, manager.deferred(), manager.asyncThreads());
         registerAll(objects.listeners());
         statistics.enable(orElse(settings.statistics(), configuration.isStatisticsEnabled()));

@@ -20,12 +20,15 @@ import io.concordcache.raft.store.StoreCacheHandle;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreObserver;
+import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Succession;
 import io.concordcache.raft.store.Tracing;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -90,6 +93,30 @@ final class StoreView implements CacheStore {
     /** See {@link CacheRecreator#recreateIfLost}. */
     boolean recreateIfLost(long lostId) {
         return recreator.recreateIfLost(lostId);
+    }
+
+    /** Recreates the cache if it was lost, and returns when its listeners have followed. Blocks; leaves failures to the next call. */
+    void followRecreation() {
+        if (!recreator.canBeLost()) {
+            return;
+        }
+        // A change stream may reconnect just before the outage ends.
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+        while (System.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
+            try {
+                long now = recreator.id();
+                if (!matches(store.cache(name))) {
+                    var unused = recreateIfLost(now);
+                } else if (recreator.id() != firstId) {
+                    var unused = recreateIfLost(firstId); // waits for a recreation by another thread
+                }
+                return;
+            } catch (StoreUnavailableException e) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+            } catch (StoreException e) {
+                return;
+            }
+        }
     }
 
     /** Runs a call with the current cache id, and retries once if the cache was lost and has been recreated. */

@@ -2,6 +2,7 @@ package io.concordcache.jcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Partition;
@@ -16,12 +17,14 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -116,6 +119,29 @@ class RollbackTest {
         assertThat((Object) server.getCache("destroyed")).isNull();
         assertThat(server.getCache("replaced").get("a")).isEqualTo("text");
         assertThat(storeOf(client).rollbacks()).isZero();
+    }
+
+    @Test
+    @Tag("slow")
+    void keptAndLostCachesReportOneGapEachAlthoughTimestampsRepeat() throws IOException {
+        long anHourAhead = Stamp.next(Stamp.ZERO, System.currentTimeMillis() + 3_600_000);
+        storeOf(server).execute(new Command.Sharding(new ShardCommand.Activate(1, Partition.idOf(1), 1, anHourAhead)));
+        ConcordCache<String, Integer> kept = create(client, "kept", Integer.class);
+        List<Object> ofKept = EventGapTest.listen(client.getCache("kept"), true, () -> {});
+        copyDirectory();
+        ConcordCache<String, Integer> lost = create(client, "lost", Integer.class);
+        List<Object> ofLost = EventGapTest.listen(client.getCache("lost"), true, () -> {});
+        countTo(10, kept, "undone");
+
+        restartAfter("older", hidden -> countTo(50, hidden.getCache("kept"), "undone"));
+        kept.put("undone", 0);
+        await().until(() -> ofKept.contains("gap") && ofLost.contains("gap"));
+        kept.put("after", 1);
+        lost.put("after", 1);
+
+        assertThat(ofKept).containsExactly("undone", "gap", "after");
+        assertThat(ofLost).containsExactly("gap", "after");
+        assertThat(lost.eventGaps()).isOne();
     }
 
     @Test

@@ -4,11 +4,14 @@ import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.MemoryBudget;
+import java.lang.ref.WeakReference;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the undelivered events of all caches of a store. They count as buffers, and may use the part of the memory
+ * Bounds the undelivered events of all caches and sessions of a store. They count as buffers, and may use the part of the memory
  * budget that replicated data leaves free, at the expense of near caches. Beyond that, caches that exceed their share
  * drop new events. Thread-safe.
  */
@@ -18,6 +21,9 @@ public final class EventBacklogs {
 
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The values refer to their keys, and so are weak too; each backlog keeps its instance reachable. */
+    private static final Map<MemoryBudget, WeakReference<EventBacklogs>> INSTANCES = new WeakHashMap<>();
+
     private final MemoryBudget memory;
 
     /** Guarded by this, like all backlog state. */
@@ -25,9 +31,19 @@ public final class EventBacklogs {
 
     private int nonEmpty;
 
-    /** Creates the instance for a store's caches, or for its sessions. */
-    public EventBacklogs(MemoryBudget memory) {
+    private EventBacklogs(MemoryBudget memory) {
         this.memory = memory;
+    }
+
+    /** Opens a backlog that shares its limit with all others of this budget. */
+    static synchronized Backlog open(MemoryBudget memory) {
+        WeakReference<EventBacklogs> known = INSTANCES.get(memory);
+        EventBacklogs shared = known == null ? null : known.get();
+        if (shared == null) {
+            shared = new EventBacklogs(memory);
+            INSTANCES.put(memory, new WeakReference<>(shared));
+        }
+        return shared.new Backlog();
     }
 
     /** Estimates the heap that a queued change uses. */
@@ -126,9 +142,5 @@ public final class EventBacklogs {
                 closed = true;
             }
         }
-    }
-
-    Backlog open() {
-        return new Backlog();
     }
 }

@@ -97,14 +97,25 @@ public final class EventDispatcher<K, V> {
     /** The asynchronous listeners for which a gap is queued, with no event behind it. */
     private final Map<ListenerRegistration<K, V>, Object> queuedGaps = new ConcurrentHashMap<>();
 
+    private final Runnable followRecreation;
+
+    /** Whether the store has reported a gap, which the loss of the cache may have caused. */
+    private final AtomicBoolean mayBeLost = new AtomicBoolean();
+
+    /**
+     * Creates a dispatcher without listeners.
+     *
+     * @param followRecreation moves the subscription to the cache's successor if the cache was lost; may block
+     */
     public EventDispatcher(
             Cache<K, V> source,
             CacheStore store,
             long cacheId,
             EntryCodec<K, V> binding,
             Executor executor,
-            EventBacklogs backlogs) {
-        this.queue = new EventQueue(source.getName(), store, backlogs);
+            Runnable followRecreation) {
+        this.queue = new EventQueue(source.getName(), store);
+        this.followRecreation = followRecreation;
         this.backlog = queue.backlog();
         this.source = source;
         this.store = store;
@@ -173,6 +184,7 @@ public final class EventDispatcher<K, V> {
 
                 @Override
                 public void missed() {
+                    mayBeLost.set(true);
                     queue.addGap();
                     deliverSoon();
                 }
@@ -372,7 +384,7 @@ public final class EventDispatcher<K, V> {
                 deliverGap(due);
             }
         }
-        for (EventQueue.Item item = queue.poll(); item != null; item = queue.poll()) {
+        for (EventQueue.Item item = next(); item != null; item = next()) {
             Change change = item.change();
             if (change == null) {
                 registrations.forEach(this::deliverGap);
@@ -392,6 +404,19 @@ public final class EventDispatcher<K, V> {
             queue.release(change);
         }
         return fatal;
+    }
+
+    /** The gap of a lost cache lasts until it is recreated. Doing that first merges the reports of its start and its end. */
+    private EventQueue.@Nullable Item next() {
+        if (queue.isEmpty()) {
+            return null;
+        }
+        if (queue.isGapNext()
+                && mayBeLost.getAndSet(false)
+                && registrations.stream().anyMatch(ListenerRegistration::listensToGaps)) {
+            followRecreation.run();
+        }
+        return queue.poll();
     }
 
     private void deliver(Change change, EventType type, List<ListenerRegistration<K, V>> interested) {

@@ -35,9 +35,12 @@ public final class EventQueue {
     private long unloggedDrops;
     private long logDropsNanos = System.nanoTime();
 
-    public EventQueue(String cache, CacheStore store, EventBacklogs backlogs) {
+    /** When the store's last gap was counted; null if a change has followed it. */
+    private @Nullable Long missedNanos;
+
+    public EventQueue(String cache, CacheStore store) {
         this.cache = cache;
-        this.backlog = backlogs.open();
+        this.backlog = EventBacklogs.open(store.memory());
         this.storeGaps = EventGaps.of(store);
     }
 
@@ -55,6 +58,7 @@ public final class EventQueue {
                 drop();
             }
             isDropping = !isAdmitted;
+            missedNanos = null;
         }
         return isAdmitted;
     }
@@ -76,10 +80,15 @@ public final class EventQueue {
         }
     }
 
-    /** Follows {@link ChangeListener#missed}. */
+    /** Follows {@link ChangeListener#missed}. Adjacent reports within seconds, as of a cache's loss and its recreation, count once. */
     public synchronized void addGap() {
-        countGap();
         appendGap();
+        long now = System.nanoTime();
+        if (missedNanos != null && now - missedNanos < LOG_INTERVAL_NANOS) {
+            return;
+        }
+        missedNanos = now;
+        countGap();
         LOG.warn(
                 "the listeners of cache '{}' may have missed changes: no member has their history (see memory.max), a server runs 0.4.0, or the cache or its store was replaced",
                 cache);
@@ -107,6 +116,10 @@ public final class EventQueue {
 
     boolean isEmpty() {
         return items.isEmpty();
+    }
+
+    boolean isGapNext() {
+        return GAP.equals(items.peek());
     }
 
     /** Takes the next item, or returns null. A change counts against the backlog until it is {@linkplain #release released}. */

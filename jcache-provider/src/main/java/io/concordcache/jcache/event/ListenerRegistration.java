@@ -63,6 +63,10 @@ public final class ListenerRegistration<K, V> {
         };
     }
 
+    boolean listensToGaps() {
+        return listener.object() instanceof CacheEventGapListener;
+    }
+
     /** Tells the listener of a gap, if it asks for that. Returns false if it has met an outage, and must be told again. Only a {@link VirtualMachineError} is thrown. */
     boolean deliverGap(Cache<K, V> source) {
         try {

@@ -1,6 +1,5 @@
 package io.concordcache.spring.session;
 
-import io.concordcache.jcache.event.EventBacklogs;
 import io.concordcache.jcache.event.EventQueue;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.log.DaemonThreads;
@@ -47,7 +46,7 @@ final class SessionEventDispatcher implements ChangeListener, AutoCloseable {
     /** Must precede the subscription. */
     synchronized void open(String cache, CacheStore store) {
         if (queue == null) {
-            queue = new EventQueue(cache, store, new EventBacklogs(store.memory()));
+            queue = new EventQueue(cache, store);
         }
     }
 
