@@ -39,7 +39,7 @@ import org.slf4j.Logger;
  */
 final class ChangeFeed implements CacheStore.Subscription {
     /** The interval between calls of {@link #failOverIfStalled}. */
-    static final long CHECK_MILLIS = 200;
+    static final long CHECK_MILLIS = StreamWatchdog.CHECK_MILLIS;
 
     private static final Logger LOG = Log.of(ChangeFeed.class);
 
@@ -48,8 +48,6 @@ final class ChangeFeed implements CacheStore.Subscription {
 
     /** A near cache that nobody reads is dropped after this many changes more than it has entries. */
     private static final int IDLE_CHANGES = 100;
-
-    private static final long FIRST_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(ServerPool.ATTEMPT_MILLIS);
 
     /** The delay between reconnect attempts in an outage; there is one feed per open cache. */
     private static final long OUTAGE_PAUSE_MILLIS = 200;
@@ -87,14 +85,10 @@ final class ChangeFeed implements CacheStore.Subscription {
     private final boolean isResumable;
     private final boolean ignoresWrites;
     private final Set<Change.Kind> kinds;
+    private final StreamWatchdog watchdog;
     private final AppliedIndex delivered = new AppliedIndex();
     private final CompletableFuture<Void> opened = new CompletableFuture<>();
     private volatile @Nullable ResponseStream stream;
-    /** Whether the listener is running, in which case a lag is not the member's fault. */
-    private volatile boolean busy;
-    /** When the stream was opened, until its first response; null afterwards. */
-    private volatile @Nullable Long unansweredSince;
-
     private volatile @Nullable Member member;
     /** Null while the feed connects. */
     private volatile @Nullable Source source;
@@ -110,19 +104,9 @@ final class ChangeFeed implements CacheStore.Subscription {
     private volatile long reportsUntilNanos = System.nanoTime();
 
     private volatile boolean dropped;
-    /** Whether part of a large log entry has arrived since the last check, which the delivered index does not show. */
-    private volatile boolean isWithinEntry;
-
     private volatile String problem = "no member responds";
     private final AtomicLong idleChanges = new AtomicLong();
 
-    /**
-     * Confined to the checking thread: the stream that lagged at the last check, for how long, and at which index.
-     */
-    private @Nullable ResponseStream behind;
-
-    private long stalledMillis;
-    private long deliveredBefore;
     private boolean ended;
     private boolean interruptedBefore;
     /** Whether a member has rejected this feed since its last changes. */
@@ -145,6 +129,7 @@ final class ChangeFeed implements CacheStore.Subscription {
         this.context = context;
         this.servers = context.servers;
         this.reads = context.reads;
+        this.watchdog = new StreamWatchdog(context.maxLagNanos);
         this.cacheId = cacheId;
         this.listener = listener;
         this.near = near;
@@ -204,7 +189,7 @@ final class ChangeFeed implements CacheStore.Subscription {
         Member asked = servers.current();
         member = asked;
         isSeamless = cursor != null;
-        unansweredSince = System.nanoTime();
+        watchdog.opening();
         long streamId = ThreadLocalRandom.current().nextLong();
         stream = context.channels.subscribe(
                 asked,
@@ -271,36 +256,16 @@ final class ChangeFeed implements CacheStore.Subscription {
         if (upTo < target && target != reportsUpTo) {
             requestProgress();
         }
-        Long opening = unansweredSince;
-        if (now != null && opening != null && System.nanoTime() - opening > FIRST_ANSWER_NANOS) {
-            unansweredSince = null;
-            now.abandon();
-        } else if (now == null || busy || upTo >= target) {
-            behind = null;
-        } else if (now != behind || upTo != deliveredBefore || isWithinEntry) {
-            isWithinEntry = false;
-            behind = now;
-            stalledMillis = 0;
-            deliveredBefore = upTo;
-        } else {
-            stalledMillis += CHECK_MILLIS; // not the elapsed time, which includes pauses of this JVM
-            if (TimeUnit.MILLISECONDS.toNanos(stalledMillis) >= context.maxLagNanos) {
-                behind = null;
-                now.close();
-            }
-            return source != null;
-        }
-        return false;
+        return watchdog.check(now, upTo, target) && source != null;
     }
 
     private void received(long streamId, Response response) {
         context.counters.streamMessages.increment();
-        unansweredSince = null;
-        busy = true;
+        watchdog.beginResponse();
         try {
             deliver(streamId, response);
         } finally {
-            busy = false;
+            watchdog.endResponse();
         }
     }
 
@@ -336,7 +301,7 @@ final class ChangeFeed implements CacheStore.Subscription {
                     page.changes(),
                     page.end().index());
             cursor = page.end();
-            isWithinEntry = page.end().offset() > 0;
+            watchdog.setExcused(page.end().offset() > 0);
             advance(new Source(from, streamId), page.end().index());
         } else if (response instanceof Response.Changes changes) {
             // A near cache needs repeated changes, because it may load entries from the lagging member.
@@ -401,7 +366,7 @@ final class ChangeFeed implements CacheStore.Subscription {
             from.request(1);
             return;
         }
-        isWithinEntry = true; // the lag is not the member's
+        watchdog.setExcused(true); // the lag is not the member's
         try {
             var unused =
                     context.scheduler.schedule(() -> requestPage(from), BACKLOG_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
