@@ -7,9 +7,7 @@ import io.concordcache.jcache.operation.UserCallback;
 import io.concordcache.jcache.operation.UserCallbackFactory;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
-import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.near.HeapEstimator;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.StoreException;
@@ -17,17 +15,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -51,8 +43,6 @@ import org.slf4j.Logger;
  */
 public final class EventDispatcher<K, V> {
     private static final Logger LOG = Log.of(EventDispatcher.class);
-    /** Rate limit for log messages about unreadable changes. */
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Cache<K, V> source;
     private final CacheStore store;
@@ -64,6 +54,8 @@ public final class EventDispatcher<K, V> {
     private final EventBacklogs.Backlog backlog;
 
     private final List<ListenerRegistration<K, V>> registrations = new CopyOnWriteArrayList<>();
+    private final EventDecoder<K, V> decoder;
+    private final GapNotifier<K, V> gapNotifier;
     private final EventQueue queue;
     /** The number of changes received; written only by the apply thread. */
     private final AtomicLong received = new AtomicLong();
@@ -76,11 +68,7 @@ public final class EventDispatcher<K, V> {
     private CacheStore.@Nullable Subscription subscription;
     /** Listener failures of the current delivery, for the waiting caller. Guarded by the lock. */
     private final List<Failure> failures = new ArrayList<>();
-    /** The number of unreadable changes not logged yet. This and the following fields are guarded by the lock. */
-    private long unreadable;
-
-    private long logUnreadableNanos = System.nanoTime();
-
+    /** Guarded by the lock. */
     private long delivered;
     /** A VM error thrown by a listener, to be rethrown on the delivering thread. Guarded by the lock. */
     private @Nullable VirtualMachineError fatal;
@@ -88,14 +76,6 @@ public final class EventDispatcher<K, V> {
     private record Failure(long number, Bytes key, Throwable thrown) {}
 
     private static final int KEPT_FAILURES = 256;
-
-    /** The listeners whose gap is due again. */
-    private final Queue<ListenerRegistration<K, V>> retriedGaps = new ConcurrentLinkedQueue<>();
-
-    private final Set<ListenerRegistration<K, V>> retrying = ConcurrentHashMap.newKeySet();
-
-    /** The asynchronous listeners for which a gap is queued, with no event behind it. */
-    private final Map<ListenerRegistration<K, V>, Object> queuedGaps = new ConcurrentHashMap<>();
 
     private final Runnable followRecreation;
 
@@ -124,6 +104,8 @@ public final class EventDispatcher<K, V> {
         this.executor = executor;
         this.asynchronous = new SerialExecutor(executor);
         this.timeout = store.operationTimeout();
+        this.decoder = new EventDecoder<>(source, binding);
+        this.gapNotifier = new GapNotifier<>(source, registrations, asynchronous, this::deliverSoon);
     }
 
     /**
@@ -379,11 +361,7 @@ public final class EventDispatcher<K, V> {
     /** Delivers the queued changes, and returns the error to throw after unlocking, if any. Guarded by the lock. */
     private @Nullable VirtualMachineError deliver() {
         fatal = null;
-        for (var due = retriedGaps.poll(); due != null; due = retriedGaps.poll()) {
-            if (retrying.remove(due) && registrations.contains(due)) {
-                deliverGap(due);
-            }
-        }
+        gapNotifier.takeDueRetries(this::deliverGap);
         for (EventQueue.Item item = next(); item != null; item = next()) {
             Change change = item.change();
             if (change == null) {
@@ -420,26 +398,15 @@ public final class EventDispatcher<K, V> {
     }
 
     private void deliver(Change change, EventType type, List<ListenerRegistration<K, V>> interested) {
-        ConcordEvent<K, V> withOld;
-        ConcordEvent<K, V> without;
-        try {
-            Entry before = change.before();
-            Entry after = change.after();
-            K key = binding.readKey(change.key());
-            V old = before == null ? null : binding.readValue(before.value());
-            V value = Objects.requireNonNull(
-                    after == null ? old : binding.readValue(after.value()),
-                    "the value was written by another version of its class");
-            withOld = new ConcordEvent<>(source, type, key, value, old, change.stamp());
-            without = type == EventType.UPDATED
-                    ? new ConcordEvent<>(source, type, key, value, null, change.stamp())
-                    : withOld;
-        } catch (RuntimeException | LinkageError | AssertionError e) {
-            logUnreadable(e); // missing classes, or a failing custom marshaller
+        ConcordEvent<K, V> withOld = decoder.decode(change, type);
+        if (withOld == null) {
             queue.countGap();
             interested.forEach(this::deliverGap);
             return;
         }
+        ConcordEvent<K, V> without = type == EventType.UPDATED
+                ? new ConcordEvent<>(source, type, withOld.getKey(), withOld.getValue(), null, change.stamp())
+                : withOld;
         Runnable release = null;
         for (ListenerRegistration<K, V> each : interested) {
             ConcordEvent<K, V> event = each.wantsOldValue() ? withOld : without;
@@ -447,7 +414,7 @@ public final class EventDispatcher<K, V> {
                 deliverNow(each, event, change.key());
             } else {
                 release = release == null ? countDecoded(withOld, change) : release;
-                queuedGaps.remove(each);
+                gapNotifier.eventQueued(each);
                 asynchronous.execute(() -> deliverLogged(each, event));
             }
         }
@@ -457,62 +424,22 @@ public final class EventDispatcher<K, V> {
     }
 
     private void deliverGap(ListenerRegistration<K, V> to) {
-        Object gap = new Object();
-        if (to.isSynchronous()) {
-            try {
-                tellOfGap(to);
-            } catch (VirtualMachineError e) {
-                fatal = e;
-            }
-        } else if (queuedGaps.putIfAbsent(to, gap) == null) {
-            asynchronous.execute(() -> {
-                queuedGaps.remove(to, gap);
-                if (registrations.contains(to)) {
-                    tellOfGap(to);
-                }
-            });
-        }
-    }
-
-    /** A gap often coincides with an outage, in which the listener cannot reread the cache. */
-    private void tellOfGap(ListenerRegistration<K, V> to) {
-        if (!to.deliverGap(source) && retrying.add(to)) {
-            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run)
-                    .execute(() -> {
-                        retriedGaps.add(to);
-                        deliverSoon();
-                    });
+        try {
+            gapNotifier.deliver(to);
+        } catch (VirtualMachineError e) {
+            fatal = e;
         }
     }
 
     private boolean isIdle() {
-        return queue.isEmpty() && retriedGaps.isEmpty();
+        return queue.isEmpty() && !gapNotifier.hasDueRetries();
     }
 
     /** Counts an event that waits for asynchronous listeners, and returns the task that releases it. */
     private Runnable countDecoded(ConcordEvent<K, V> event, Change change) {
-        V old = change.after() == null ? null : event.getOldValue();
-        long bytes = EventBacklogs.EVENT_OVERHEAD
-                + HeapEstimator.of(event.getKey(), change.key().length())
-                + HeapEstimator.of(event.getValue(), (int)
-                        EventBacklogs.length(change.after() == null ? change.before() : change.after()))
-                + (old == null ? 0 : HeapEstimator.of(old, (int) EventBacklogs.length(change.before())));
+        long bytes = decoder.bytesOf(event, change);
         backlog.addDecoded(change, bytes);
         return () -> backlog.add(-bytes);
-    }
-
-    private void logUnreadable(Throwable why) {
-        unreadable++;
-        long now = System.nanoTime();
-        if (now - logUnreadableNanos >= 0) {
-            LOG.error(
-                    "{} change(s) of cache '{}' could not be read; its listeners are not notified of them: {}",
-                    unreadable,
-                    source.getName(),
-                    why.getMessage());
-            unreadable = 0;
-            logUnreadableNanos = now + LOG_INTERVAL_NANOS;
-        }
     }
 
     private void deliverNow(ListenerRegistration<K, V> to, ConcordEvent<K, V> event, Bytes key) {
