@@ -185,6 +185,30 @@ class AccessExpiryTest extends RolesFixture {
         assertWrittenTogether();
     }
 
+    @ParameterizedTest
+    @EnumSource(Role.class)
+    void theCorrectionAfterPutAllKeepsTheTtlOfALaterWrite(Role role) {
+        CustomExpiryPolicy policy = new CustomExpiryPolicy();
+        open(role, JCacheFixture.types().expiry(new SingletonFactory<>(policy)));
+        Map<String, Runnable> writes = Map.of(
+                "put", () -> there.put("put", 2, FAR),
+                "touched", () -> there.touch("touched", FAR),
+                "recreated", () -> there.put("recreated", there.getAndRemove("recreated"), FAR),
+                "updated", () -> there.put("updated", 2));
+        writes.forEach((key, write) -> {
+            there.put(key, 0, FAR);
+            policy.beforeWrite.set(() -> {
+                there.remove(key);
+                policy.beforeWrite.set(write); // runs between the batch and its correction
+            });
+            here.putAll(Map.of(key, 1));
+        });
+        awaitExtended("updated");
+        for (String key : List.of("recreated", "put", "touched")) {
+            assertThat(ttl(key)).as(key).isBetween(FAR.minusMinutes(1), FAR.plusMinutes(1));
+        }
+    }
+
     private void openWritingThrough(Role role) {
         open(
                 role,

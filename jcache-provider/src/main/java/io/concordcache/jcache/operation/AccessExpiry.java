@@ -79,7 +79,8 @@ public final class AccessExpiry {
             try {
                 shorten(key, version, ttl);
             } catch (CacheRejectedException e) {
-                if (ttl.millis() == 0 || !new PolicyPuts(client, expiry).mayBeProvisional(version, deadlineMillis)) {
+                // A value that may be read only once must not reach a reader that cannot expire it.
+                if (ttl.millis() == 0 || !ExpiryEvaluator.isForbidden(e.getCause())) {
                     throw e;
                 }
                 batcher.reportIfRefused(e.getCause());

@@ -352,7 +352,11 @@ public final class CacheClient {
     }
 
     public List<@Nullable Entry> getAll(List<Bytes> keys) {
-        return call(() -> store.getAll(cacheId, keys, level));
+        return getAll(keys, level);
+    }
+
+    List<@Nullable Entry> getAll(List<Bytes> keys, ReadLevel of) {
+        return call(() -> store.getAll(cacheId, keys, of));
     }
 
     /** Like {@link #getAll}, through the near cache. */

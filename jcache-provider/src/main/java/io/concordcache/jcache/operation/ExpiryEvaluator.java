@@ -5,6 +5,7 @@ import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.RequestRejectedException;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import javax.cache.expiry.AccessedExpiryPolicy;
 import javax.cache.expiry.CreatedExpiryPolicy;
 import javax.cache.expiry.Duration;
@@ -31,6 +32,9 @@ public final class ExpiryEvaluator {
             AccessedExpiryPolicy.class,
             TouchedExpiryPolicy.class);
 
+    /** A refusal may be temporary, because an added shard learns of an amendment after the home shard. Longer than the delay of a retry. */
+    private static final long FALLBACK_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final UserCallback<ExpiryPolicy> policy;
     private final boolean standard;
     private final ExpiryRule rule;
@@ -41,7 +45,8 @@ public final class ExpiryEvaluator {
      */
     private volatile @Nullable ExpiryRule amended;
 
-    private volatile boolean isReadOnly;
+    /** Until then, accesses use the replicas' rule. */
+    private volatile long fallbackEndNanos = System.nanoTime();
 
     private ExpiryEvaluator(UserCallback<ExpiryPolicy> policy, boolean standard, ExpiryRule rule) {
         this.policy = policy;
@@ -82,7 +87,7 @@ public final class ExpiryEvaluator {
     /** Overrides the policy with this rule; null restores the policy. */
     public void overrideWith(@Nullable ExpiryRule now) {
         amended = now;
-        isReadOnly = false;
+        fallbackEndNanos = System.nanoTime();
     }
 
     /**
@@ -178,12 +183,16 @@ public final class ExpiryEvaluator {
 
     /** Returns how a command states a TTL from {@link #forAccess}. {@link Expiry#BY_RULE} needs only read permission. */
     Expiry toSend(Expiry access) {
-        return isEvaluatedLocally() || (amended != null && !isReadOnly) ? access : Expiry.BY_RULE;
+        return isEvaluatedLocally() || (amended != null && !isFallingBack()) ? access : Expiry.BY_RULE;
     }
 
     /** Like {@link #toSend}, for an extension. That shortens no TTL, so the replicas' rule is always better than a refusal. */
     Expiry toExtendBy(Expiry access) {
-        return amended != null && isReadOnly ? Expiry.BY_RULE : toSend(access);
+        return amended != null && isFallingBack() ? Expiry.BY_RULE : toSend(access);
+    }
+
+    private boolean isFallingBack() {
+        return System.nanoTime() - fallbackEndNanos < 0;
     }
 
     static boolean isForbidden(@Nullable Throwable failure) {
@@ -191,12 +200,12 @@ public final class ExpiryEvaluator {
                 && rejected.reason() == RequestRejectedException.Reason.FORBIDDEN;
     }
 
-    /** Returns whether an access failed because this client may not state an amended TTL; later ones then use the replicas' rule. */
+    /** Returns whether an access failed because this client may not state an amended TTL; later ones then use the replicas' rule for a while. */
     boolean fallBackToRule(Expiry sent, @Nullable Throwable failure) {
         if (amended == null || sent.equals(Expiry.BY_RULE) || !isForbidden(failure)) {
             return false;
         }
-        isReadOnly = true;
+        fallbackEndNanos = System.nanoTime() + FALLBACK_NANOS;
         return true;
     }
 

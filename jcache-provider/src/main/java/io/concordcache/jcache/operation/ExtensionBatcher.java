@@ -240,13 +240,13 @@ final class ExtensionBatcher {
         });
     }
 
-    /** Warns of a refused extension, which does not fail the read that caused it. */
+    /** Warns of a refused access expiry, which does not fail the read that caused it. */
     void reportIfRefused(@Nullable Throwable failure) {
         if (failure != null
                 && Causes.of(failure) instanceof RequestRejectedException rejected
                 && rejected.reason() != RequestRejectedException.Reason.NO_SUCH_CACHE) {
             refusals.warn(
-                    "entries of cache '{}' may expire while they are read, because the store refused their access expiry: {}",
+                    "entries of cache '{}' may expire too early or too late, because the store refused their access expiry: {}",
                     client.cacheName(),
                     String.valueOf(rejected.getMessage()));
         }

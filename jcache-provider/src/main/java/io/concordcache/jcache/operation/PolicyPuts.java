@@ -11,12 +11,14 @@ import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.store.ReadLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,12 @@ import org.jspecify.annotations.Nullable;
  * write, its TTL is corrected afterwards. So is that of a changed rule below {@link FeatureLevel#EXACT_EXPIRY}.
  */
 final class PolicyPuts {
+    /** After this many lost races, a correction locks its key. */
+    private static final int OPTIMISTIC_ATTEMPTS = 3;
+
+    /** A new entry's provisional deadline, and the TTL that replaces it. */
+    private record Provisional(Bytes key, long deadlineMillis, Expiry ttl) {}
+
     private final CacheClient client;
     private final ExpiryEvaluator expiry;
 
@@ -85,44 +93,72 @@ final class PolicyPuts {
         return 2 * client.lockMillis();
     }
 
-    /** Returns whether an entry's writer may be about to correct its deadline. */
-    boolean mayBeProvisional(long version, long deadlineMillis) {
-        long end = Stamp.millis(version) + provisionalMillis();
-        return expiry.isEvaluatedLocally()
-                && client.nowMillis() < end
-                && deadlineMillis == (client.supports(FeatureLevel.EXACT_EXPIRY) ? end : Expiry.NEVER);
-    }
-
     /** Corrects the TTLs of the puts that met another case than expected. {@code existed} takes an index of the lists. */
     void correct(List<Command.Write> writes, IntPredicate existed, List<Outcome> outcomes) {
         List<Command.Write> corrections = new ArrayList<>();
+        List<Provisional> created = new ArrayList<>();
         for (int i = 0; i < writes.size(); i++) {
             Outcome outcome = outcomes.get(i);
             if (!outcome.held() || outcome.afterVersion() == 0 || outcome.existed() == existed.test(i)) {
                 continue;
             }
             Expiry ttl = outcome.existed() ? expiry.forUpdate() : expiry.forCreation();
-            // Later updates that keep the deadline inherit the provisional one.
-            boolean isInherited = !outcome.existed()
-                    && ((Mutation.Put) writes.get(i).then()).expiry().equals(Expiry.UNCHANGED);
-            Condition when =
-                    isInherited ? notRemoved(outcome.afterVersion()) : new Condition.VersionIs(outcome.afterVersion());
-            if (!ttl.equals(Expiry.UNCHANGED)) {
-                corrections.add(write(writes.get(i).key(), when, new Mutation.Touch(ttl)));
+            Bytes key = writes.get(i).key();
+            if (!outcome.existed()) {
+                Entry stored = writes.get(i).then().applyTo(null, expiry.rule(), outcome.afterVersion());
+                created.add(new Provisional(key, Objects.requireNonNull(stored).expiresAtMillis(), ttl));
+            } else if (!ttl.equals(Expiry.UNCHANGED)) {
+                corrections.add(touch(key, outcome.afterVersion(), ttl, 0));
             }
         }
         try {
             var unused = client.writeAll(corrections);
+            for (int attempt = 0; attempt < OPTIMISTIC_ATTEMPTS && !created.isEmpty(); attempt++) {
+                created = replaceDeadlines(created, 0);
+            }
+            created.forEach(this::replaceUnderLock);
         } catch (CacheUnavailableException e) {
             throw new CacheOutcomeUnknownException(
                     "the values are stored, but some may have the wrong TTL; remove their keys: " + e.getMessage(), e);
         }
     }
 
-    private Condition notRemoved(long version) {
-        return client.supports(FeatureLevel.EXACT_EXPIRY)
-                ? new Condition.NotRemoved(version, provisionalMillis())
-                : Condition.PRESENT;
+    /**
+     * Corrects the entries that still have their provisional deadline: an update may have inherited it, or set its own. Returns those that
+     * were written in the meantime.
+     */
+    private List<Provisional> replaceDeadlines(List<Provisional> created, long lock) {
+        List<Bytes> keys = created.stream().map(Provisional::key).toList();
+        List<@Nullable Entry> entries = client.getAll(keys, ReadLevel.LINEARIZABLE);
+        List<Provisional> due = new ArrayList<>();
+        List<Command.Write> touches = new ArrayList<>();
+        for (int i = 0; i < created.size(); i++) {
+            Provisional each = created.get(i);
+            Entry entry = entries.get(i);
+            if (entry != null && entry.expiresAtMillis() == each.deadlineMillis) {
+                due.add(each);
+                touches.add(touch(each.key, entry.version(), each.ttl, lock));
+            }
+        }
+        List<Outcome> outcomes = client.writeAll(touches);
+        return IntStream.range(0, due.size())
+                .filter(i -> !outcomes.get(i).held())
+                .mapToObj(due::get)
+                .toList();
+    }
+
+    private void replaceUnderLock(Provisional created) {
+        long lock = client.lock(created.key).afterVersion();
+        try {
+            var unused = replaceDeadlines(List.of(created), lock);
+        } finally {
+            client.unlock(created.key, lock);
+        }
+    }
+
+    private Command.Write touch(Bytes key, long version, Expiry ttl, long lock) {
+        Condition when = new Condition.VersionIs(version);
+        return new Command.Write(client.cacheId(), key, when, new Mutation.Touch(ttl), Command.Returning.NOTHING, lock);
     }
 
     private Command.Write write(Bytes key, Condition when, Mutation then) {

@@ -278,8 +278,9 @@ final class WriteThrough {
                 return apply(writes);
             }
             PolicyPuts puts = new PolicyPuts(client, expiry);
-            List<Outcome> outcomes = new ArrayList<>(
-                    apply(writes.stream().map(write -> evenIfGone(write, puts)).toList()));
+            List<Command.Write> sent =
+                    writes.stream().map(write -> evenIfGone(write, puts)).toList();
+            List<Outcome> outcomes = new ArrayList<>(apply(sent));
             // A load fence fails that condition too, though the entry is unchanged.
             List<Integer> fenced = IntStream.range(0, writes.size())
                     .filter(i -> !outcomes.get(i).held() && outcomes.get(i).existed())
@@ -289,7 +290,7 @@ final class WriteThrough {
                     apply(fenced.stream().map(writes::get).toList()).iterator();
             fenced.forEach(i -> outcomes.set(i, retried.next()));
             if (expiry.isEvaluatedLocally()) {
-                puts.correct(writes, i -> existed(writes.get(i).key()), outcomes);
+                puts.correct(sent, i -> existed(writes.get(i).key()), outcomes);
             }
             return outcomes;
         }

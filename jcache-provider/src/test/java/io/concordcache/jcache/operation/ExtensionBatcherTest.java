@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import javax.cache.expiry.EternalExpiryPolicy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ExtensionBatcherTest {
@@ -139,6 +140,16 @@ class ExtensionBatcherTest {
         runNextTask();
         runNextTask();
         assertThat(ttl()).isEqualTo(TTL);
+    }
+
+    @Test
+    @Tag("slow")
+    void aRefusedTtlIsStatedAgainLater() {
+        Expiry ttl = Expiry.after(2 * TTL);
+        expiry.overrideWith(touched(ttl.millis()));
+        StoreException refusal = new RequestRejectedException(RequestRejectedException.Reason.FORBIDDEN, "no role");
+        assertThat(expiry.fallBackToRule(ttl, refusal)).isTrue();
+        await().until(() -> expiry.toExtendBy(ttl).equals(ttl));
     }
 
     @Test
