@@ -11,6 +11,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.store.Definitions;
+import io.concordcache.raft.store.ExpiryAttribute;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.Collectors;
@@ -46,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("sampled")
 class GuaranteesTest {
     private static final Duration SHORT = Duration.ofMinutes(5);
+    private static final Duration LONG = Duration.ofHours(5);
     private static final int ROUNDS = 12;
     private static final AtomicInteger COUNTER = new AtomicInteger();
     private static final Map<Topology, SecuredStore> STORES = new EnumMap<>(Topology.class);
@@ -65,7 +68,14 @@ class GuaranteesTest {
     private enum Altered {
         UNALTERED,
         BOUND,
-        TTL
+        TTL,
+        /** Replaces any policy by the rule of {@link Policy#ACCESSED}. */
+        TO_ACCESSED
+    }
+
+    private enum AlteredWhen {
+        BEFORE_OPENING,
+        WHILE_OPEN
     }
 
     private enum Source {
@@ -95,7 +105,8 @@ class GuaranteesTest {
                     Listener.SYNC,
                     Format.JAVA,
                     Role.CLIENT,
-                    Topology.SINGLE),
+                    Topology.SINGLE,
+                    AlteredWhen.BEFORE_OPENING),
             List.of(
                     Policy.CUSTOM,
                     Altered.UNALTERED,
@@ -103,7 +114,8 @@ class GuaranteesTest {
                     Listener.ASYNC,
                     Format.JSON,
                     Role.READER,
-                    Topology.SINGLE),
+                    Topology.SINGLE,
+                    AlteredWhen.BEFORE_OPENING),
             List.of(
                     Policy.ACCESSED,
                     Altered.TTL,
@@ -111,7 +123,8 @@ class GuaranteesTest {
                     Listener.NO_LISTENER,
                     Format.JAVA,
                     Role.READER,
-                    Topology.SINGLE),
+                    Topology.SINGLE,
+                    AlteredWhen.BEFORE_OPENING),
             List.of(
                     Policy.CUSTOM,
                     Altered.BOUND,
@@ -119,13 +132,29 @@ class GuaranteesTest {
                     Listener.SYNC,
                     Format.JSON,
                     Role.MEMBER,
-                    Topology.SINGLE));
+                    Topology.SINGLE,
+                    AlteredWhen.BEFORE_OPENING));
+
+    /** A shard authorizes readers by its own copy of the expiry, which takes more than a pair of choices to reach. */
+    private static Stream<List<Enum<?>>> readersOfShards() {
+        return Stream.of(Policy.CREATED, Policy.ACCESSED, Policy.TOUCHED, Policy.CUSTOM)
+                .map(policy -> List.<Enum<?>>of(
+                        policy,
+                        policy == Policy.CREATED || policy == Policy.CUSTOM ? Altered.TO_ACCESSED : Altered.TTL,
+                        Source.NO_SOURCE,
+                        Listener.NO_LISTENER,
+                        Format.JAVA,
+                        Role.READER,
+                        Topology.SHARDS,
+                        AlteredWhen.WHILE_OPEN));
+    }
 
     /** Below level 3, a reader cannot apply a custom policy. */
     private static boolean isValid(List<Enum<?>> row) {
         boolean hasNoRule = row.contains(Policy.CUSTOM) || row.contains(Policy.ETERNAL);
         boolean cannotExtend = row.contains(Topology.LEVEL_1) || row.contains(Topology.LEVEL_2);
         return !(hasNoRule && row.contains(Altered.TTL))
+                && !(row.contains(Altered.UNALTERED) && row.contains(AlteredWhen.WHILE_OPEN))
                 && !(row.contains(Topology.SHARDS) && row.contains(Role.MEMBER))
                 && !(cannotExtend && row.contains(Policy.CUSTOM) && row.contains(Role.READER));
     }
@@ -139,7 +168,7 @@ class GuaranteesTest {
     @TestFactory
     Stream<DynamicTest> eachGuaranteeHolds() {
         List<List<Enum<?>>> rows = Pairwise.cover(
-                ALWAYS,
+                Stream.concat(ALWAYS.stream(), readersOfShards()).toList(),
                 GuaranteesTest::isValid,
                 Policy.values(),
                 Altered.values(),
@@ -147,7 +176,8 @@ class GuaranteesTest {
                 Listener.values(),
                 Format.values(),
                 Role.values(),
-                Topology.values());
+                Topology.values(),
+                AlteredWhen.values());
         String only = System.getProperty("test.guarantees.only", ".*");
         return rows.stream()
                 .filter(row -> row.stream().anyMatch(choice -> choice.name().matches(only)))
@@ -197,20 +227,42 @@ class GuaranteesTest {
             this.row = row;
             this.store = store;
             name = row.get(4) + "-" + COUNTER.incrementAndGet();
-            ttl = Duration.ofMinutes(has(Altered.TTL) ? 60 : 30);
+            ttl = Duration.ofMinutes(has(Altered.TTL, Altered.TO_ACCESSED) ? 60 : 30);
             open(store.peer).close();
-            if (!has(Altered.UNALTERED)) {
+            if (!has(Altered.UNALTERED) && has(AlteredWhen.BEFORE_OPENING)) {
                 Definitions.change(store.peer.store(), name, this::alter, () -> "an operator");
             }
-            if (has(Topology.SHARDS)) {
-                store.awaitBalanced();
-            }
+            awaitShards();
             peer = open(store.peer);
             reader = open(store.manager((Role) row.get(5)));
             writer = has(Role.READER) ? open(store.manager(Role.CLIENT)) : reader;
             if (!has(Listener.NO_LISTENER)) {
                 reader.registerCacheEntryListener(recorder.configuration(has(Listener.SYNC)));
             }
+            if (has(AlteredWhen.WHILE_OPEN)) {
+                Definitions.change(store.peer.store(), name, this::alter, () -> "an operator");
+                Stream.of(peer, reader, writer).forEach(Case::pollDefinitions);
+                awaitShards();
+            }
+        }
+
+        /** Saves the wait for the node's next poll. */
+        private static void pollDefinitions(Cache<?, ?> cache) {
+            ConcordCacheManager manager = cache.getCacheManager().unwrap(ConcordCacheManager.class);
+            DefinitionPoller poller = new DefinitionPoller(manager.store());
+            poller.add(manager);
+            poller.poll();
+            poller.remove(manager);
+        }
+
+        private void awaitShards() {
+            if (has(Topology.SHARDS)) {
+                store.awaitBalanced();
+            }
+        }
+
+        private boolean expiresBy(Policy... anyOf) {
+            return has(Altered.TO_ACCESSED) ? List.of(anyOf).contains(Policy.ACCESSED) : has(anyOf);
         }
 
         private boolean has(Enum<?>... anyOf) {
@@ -218,6 +270,13 @@ class GuaranteesTest {
         }
 
         private CacheDefinition alter(CacheDefinition now) {
+            if (has(Altered.TO_ACCESSED)) {
+                Expiry idle = Expiry.after(ttl.toMillis());
+                TreeMap<String, String> attributes = new TreeMap<>(now.attributes());
+                attributes.put(ExpiryAttribute.NAME, ExpiryAttribute.BY_RULE);
+                return new CacheDefinition(
+                        name, new ExpiryRule(idle, idle, Expiry.UNCHANGED), now.maxEntries(), now.maxBytes(), attributes);
+            }
             ExpiryRule rule = now.expiry();
             ExpiryRule next = new ExpiryRule(alter(rule.onCreation()), alter(rule.onAccess()), alter(rule.onUpdate()));
             return new CacheDefinition(name, next, 54_321, now.maxBytes(), now.attributes());
@@ -304,7 +363,7 @@ class GuaranteesTest {
                             assertThat(seen).isEqualTo(entries(4, Collections.max(seen.values())));
                         }
                     });
-            if (!has(Policy.ETERNAL)) {
+            if (!expiresBy(Policy.ETERNAL)) {
                 keys.forEach(key -> assertTtl(key, ttl));
             }
             writer.clear();
@@ -367,18 +426,24 @@ class GuaranteesTest {
             writer.put("new by put", 1);
             writer.putIfAbsent("new by putIfAbsent", 1);
             Stream.of("put", "putAll", "replace")
-                    .forEach(key -> assertTtl(key, has(Policy.MODIFIED, Policy.TOUCHED) ? ttl : SHORT));
-            if (!has(Policy.ETERNAL)) {
+                    .forEach(key -> assertTtl(key, expiresBy(Policy.MODIFIED, Policy.TOUCHED) ? ttl : SHORT));
+            if (!expiresBy(Policy.ETERNAL)) {
                 Stream.of("put", "putAll", "putIfAbsent").forEach(call -> assertTtl("new by " + call, ttl));
             }
             if (has(Role.READER)) {
                 assertThatThrownBy(() -> reader.touch("put", Duration.ofSeconds(1)))
                         .isInstanceOf(CacheRejectedException.class);
             }
+            Set<String> longer = entries(6, 0).keySet();
+            longer.forEach(key -> peer.put(key, 0, LONG));
+            longer.forEach(key -> assertThat(reader.get(key)).isZero());
+            boolean isShortened =
+                    expiresBy(Policy.ACCESSED, Policy.TOUCHED) || (expiresBy(Policy.CUSTOM) && !has(Role.READER));
+            longer.forEach(key -> assertTtl(key, isShortened ? ttl : LONG));
             peer.put("near", 0, Duration.ofSeconds(25));
             assertThat(reader.getAll(Set.of("near", "far"))).hasSize(2);
             reader.close();
-            if (has(Policy.ACCESSED, Policy.TOUCHED, Policy.CUSTOM)) {
+            if (expiresBy(Policy.ACCESSED, Policy.TOUCHED, Policy.CUSTOM)) {
                 // A follower that holds a lease may not have applied an extension yet.
                 eventually(() -> Stream.of("near", "far").forEach(key -> assertTtl(key, ttl)));
             } else {

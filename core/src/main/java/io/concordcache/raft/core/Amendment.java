@@ -32,6 +32,11 @@ public final class Amendment {
     private static final String SAME_RULE = OWN + "same-rule";
     private static final String ASKED = OWN + "asked";
     private static final String ASKED_ATTRIBUTE = OWN + "asked.";
+    private static final String PARTITION_RULE = OWN + "rule";
+    private static final String PARTITION_POLICY = OWN + "policy";
+
+    /** The attribute that says whether the rule or a custom policy decides expiry. */
+    private static final String POLICY = "expiry";
 
     private static final Comparator<CacheInfo> NEWEST_FIRST = Comparator.<CacheInfo>comparingLong(
                     info -> number(info.definition(), NUMBER))
@@ -127,6 +132,47 @@ public final class Amendment {
         return isIn(inForce) && !inForce.attributes().containsKey(SAME_RULE);
     }
 
+    /** Returns a partition's original definition, with attributes that state how the expiry of its cache has changed. */
+    static CacheDefinition forPartition(CacheDefinition first, CacheDefinition inForce) {
+        TreeMap<String, String> attributes = new TreeMap<>(plain(first).attributes());
+        if (!inForce.expiry().equals(first.expiry())) {
+            attributes.put(PARTITION_RULE, format(inForce.expiry()));
+        }
+        String policy = inForce.attributes().get(POLICY);
+        if (policy != null && !policy.equals(attributes.get(POLICY))) {
+            attributes.put(PARTITION_POLICY, policy);
+        }
+        return new CacheDefinition(first.name(), first.expiry(), first.maxEntries(), first.maxBytes(), attributes);
+    }
+
+    /** Applies the attributes of {@link #forPartition}. Ignores a malformed rule, which must not stop a replica. */
+    static CacheDefinition inPartition(CacheDefinition stated) {
+        TreeMap<String, String> attributes = new TreeMap<>(stated.attributes());
+        String policy = attributes.get(PARTITION_POLICY);
+        if (policy != null) {
+            attributes.put(POLICY, policy);
+        }
+        String[] ttls = attributes.getOrDefault(PARTITION_RULE, "").split(" ", -1);
+        try {
+            ExpiryRule rule = ttls.length == 3
+                    ? new ExpiryRule(expiry(ttls[0]), expiry(ttls[1]), expiry(ttls[2]))
+                    : stated.expiry();
+            return new CacheDefinition(stated.name(), rule, stated.maxEntries(), stated.maxBytes(), attributes);
+        } catch (IllegalArgumentException e) {
+            return stated;
+        }
+    }
+
+    /** Returns whether a partition's definition already states the expiry of another. */
+    public static boolean haveSameExpiry(CacheDefinition partition, CacheDefinition wanted) {
+        return partition.equals(wanted) || partition.equals(forPartition(partition, inPartition(wanted)));
+    }
+
+    private static String format(ExpiryRule rule) {
+        return rule.onCreation().millis() + " " + rule.onAccess().millis() + " "
+                + rule.onUpdate().millis();
+    }
+
     /** Returns the author of the last change; null if the cache was never amended. */
     public static @Nullable String by(CacheDefinition inForce) {
         return inForce.attributes().get(BY);
@@ -197,13 +243,7 @@ public final class Amendment {
                 attributes.put(ASKED_ATTRIBUTE + key, value);
             }
         });
-        ExpiryRule rule = asked.expiry();
-        attributes.put(
-                ASKED,
-                asked.maxEntries() + " " + asked.maxBytes() + " "
-                        + rule.onCreation().millis() + " "
-                        + rule.onAccess().millis() + " "
-                        + rule.onUpdate().millis());
+        attributes.put(ASKED, asked.maxEntries() + " " + asked.maxBytes() + " " + format(asked.expiry()));
         attributes.put(CACHE, name);
         attributes.put(CACHE_ID, String.valueOf(now.id()));
         attributes.put(NUMBER, String.valueOf(number));

@@ -35,6 +35,11 @@ final class CacheData {
         /** Returns the rule that {@link Expiry#BY_RULE} currently refers to. */
         ExpiryRule expiryRule();
 
+        /** Returns whether readers send extensions with {@link Condition.NotRemoved}. */
+        default boolean hasInheritedExtensions() {
+            return false;
+        }
+
         /** See {@link SoftLocks#holdsOf}. */
         int holdsOf(LockId id, Bytes key);
 
@@ -158,9 +163,11 @@ final class CacheData {
         if (after == null) {
             // Eviction and touch are not writes, so they do not make a concurrent load stale.
             boolean isWrite = write.then() instanceof Mutation.Put || write.then() instanceof Mutation.Remove;
-            owner.recordAbsentWrite(key, isWrite ? stamp : beforeVersion);
             if (isWrite) {
+                owner.recordAbsentWrite(key, stamp);
                 revise(key);
+            } else if (before != null) {
+                recordEviction(key, beforeVersion, stamp);
             }
         }
         return new Outcome(Outcome.Status.HELD, beforeVersion, returned, after == null ? 0 : after.version());
@@ -178,7 +185,27 @@ final class CacheData {
         // Eviction and expiry record the entry's version instead of their own time.
         boolean isEvicted =
                 owner.isRecordedAfter(key, seen.version() - 1) && !owner.isRecordedAfter(key, seen.version());
-        return isEvicted || owner.isRecordedAfter(key, seenAt) || (guard != null && !guard.isNewer(key, seenAt + 1));
+        return isEvicted
+                || owner.isRecordedAfter(key, seenAt)
+                || owner.isRecordedAfter(evictionKey(key), seenAt)
+                || (guard != null && !guard.isNewer(key, seenAt + 1));
+    }
+
+    /** Records the version of an evicted or expired entry. If the history would lose that before an extension arrives, also records the time. */
+    private void recordEviction(Bytes key, long version, long stamp) {
+        if (owner.hasInheritedExtensions()
+                && (Stamp.millis(stamp) - Stamp.millis(version) > WriteHistory.RETENTION_MILLIS / 2
+                        || !owner.isUnwrittenSince(key, version - 1))) {
+            owner.recordAbsentWrite(evictionKey(key), stamp);
+        }
+        owner.recordAbsentWrite(key, version);
+    }
+
+    /** The key that has the time of an eviction in the write history, where it refuses no load of the key. Part of the snapshot format. */
+    private static Bytes evictionKey(Bytes key) {
+        byte[] marked = Arrays.copyOf(key.unwrap(), key.length() + 1);
+        marked[key.length()] = (byte) 0xfe;
+        return Bytes.wrap(marked);
     }
 
     private boolean isWrittenSince(Bytes key, long stamp, int ownHolds) {
@@ -234,7 +261,7 @@ final class CacheData {
 
     private void expire(Bytes key, Entry entry, long stamp, List<Change> changes) {
         set(key, entry, null);
-        owner.recordAbsentWrite(key, entry.version());
+        recordEviction(key, entry.version(), stamp);
         changes.add(new Change(Change.Kind.EXPIRED, info.id(), key, entry, null, stamp));
     }
 

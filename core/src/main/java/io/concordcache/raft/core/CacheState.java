@@ -335,6 +335,14 @@ public final class CacheState {
                     }
 
                     @Override
+                    public boolean hasInheritedExtensions() {
+                        ExpiryRule rule = inForce(info).definition().expiry();
+                        return level >= FeatureLevel.EXACT_EXPIRY
+                                && !rule.onAccess().equals(Expiry.UNCHANGED)
+                                && rule.onUpdate().equals(Expiry.UNCHANGED);
+                    }
+
+                    @Override
                     public int holdsOf(LockId id, Bytes key) {
                         return softLocks.holdsOf(id, new Slot(info.id(), key));
                     }

@@ -37,7 +37,7 @@ public final class FeatureLevel {
     /** Adds {@link Command.VersionFloor}s with their snapshot records, and the row version of a {@link Command.PutFromLoad}. */
     public static final int VERSION_FLOORS = 4;
 
-    /** Adds {@link Condition.NotRemoved}, and a {@link Mutation.Put} with two TTLs. */
+    /** Adds {@link Condition.NotRemoved}, a {@link Mutation.Put} with two TTLs, and a changed expiry in {@link ShardCommand.Define}. */
     public static final int EXACT_EXPIRY = 4;
 
     /** The highest level that this release supports. */

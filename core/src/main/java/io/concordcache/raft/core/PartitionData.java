@@ -22,7 +22,7 @@ final class PartitionData {
     private static final int ENTRY_BYTES = 128;
 
     private final CacheState state;
-    private final CacheInfo info;
+    private volatile CacheInfo info;
     private final List<SlotChunk> staged = new ArrayList<>();
     private volatile Partition partition;
 
@@ -44,6 +44,22 @@ final class PartitionData {
 
     CacheInfo info() {
         return info;
+    }
+
+    /** Like {@link #info}, but on the home shard with the cache's changed expiry, which an added shard stores. Any thread. */
+    CacheInfo amendedInfo() {
+        CacheInfo home = state.cache(Partition.idOf(info.id()));
+        return home == null
+                ? info
+                : new CacheInfo(info.id(), Amendment.forPartition(info.definition(), home.definition()));
+    }
+
+    void define(ShardCommand.Define define) {
+        if (state.level() >= FeatureLevel.EXACT_EXPIRY) {
+            CacheDefinition inForce = Amendment.inPartition(define.info().definition());
+            info = new CacheInfo(info.id(), Amendment.forPartition(info.definition(), inForce));
+        }
+        setBounds(define.maxEntries(), define.maxBytes());
     }
 
     Partition partition() {
@@ -69,15 +85,15 @@ final class PartitionData {
 
     private void applyBounds() {
         Partition now = partition;
-        CacheDefinition first = info.definition();
+        CacheDefinition whole = Amendment.inPartition(amendedInfo().definition());
         CacheInfo share = new CacheInfo(
                 info.id(),
                 new CacheDefinition(
-                        first.name(),
-                        first.expiry(),
+                        whole.name(),
+                        whole.expiry(),
                         now.share(now.maxEntries()),
                         now.share(now.maxBytes()),
-                        first.attributes()));
+                        whole.attributes()));
         if (!share.equals(state.cache(info.id()))) {
             state.redefine(share);
         }

@@ -86,7 +86,7 @@ public sealed interface ShardCommand
         }
     }
 
-    /** Creates a partition without slots, or updates the bounds of the whole cache in an existing one. */
+    /** Creates a partition without slots, or updates the bounds of the whole cache in an existing one, and from level 4 its changed expiry. */
     record Define(long epoch, CacheInfo info, long maxEntries, long maxBytes) implements ShardCommand {
         public Define {
             if (!Partition.isPartitionId(info.id())

@@ -86,8 +86,10 @@ public final class ShardLedger {
     /** As {@link #describe(long)}, with the {@link ShardState.Details} that only a member knows. */
     public ShardState describe(long nowMillis, ShardGroup group, long clockLeadMillis) {
         List<ShardState.PartitionState> all = new ArrayList<>();
-        partitions.forEach((id, data) ->
-                all.add(new ShardState.PartitionState(data.info(), data.partition(), state.size(id), state.bytes(id))));
+        partitions.forEach((id, data) -> {
+            CacheInfo info = state.level() >= FeatureLevel.EXACT_EXPIRY ? data.amendedInfo() : data.info();
+            all.add(new ShardState.PartitionState(info, data.partition(), state.size(id), state.bytes(id)));
+        });
         ShardRecoveryState now = recovery.current();
         ShardState.Details details = new ShardState.Details(now.registry(), now.suspension(), group, clockLeadMillis);
         return new ShardState(identity, all, state.level(), state.count(), state.lastStamp(), nowMillis, details);
@@ -265,7 +267,7 @@ public final class ShardLedger {
         if (known == null) {
             addVacant(define, stamp);
         } else {
-            known.setBounds(define.maxEntries(), define.maxBytes());
+            known.define(define);
         }
         return HELD;
     }

@@ -114,7 +114,7 @@ final class ShardRecovery {
 
     Outcome restoreCache(ShardCommand.Define partition, long stamp) {
         long cacheId = Partition.idOf(partition.info().id());
-        CacheDefinition first = partition.info().definition();
+        CacheDefinition first = Amendment.plain(partition.info().definition());
         if (state.shards().isPartitioned(cacheId)) {
             return HELD;
         }
@@ -128,7 +128,10 @@ final class ShardRecovery {
                 || state.hasName(first.name())) {
             return FAILED;
         }
-        state.shards().addVacant(partition, stamp);
+        CacheInfo info = new CacheInfo(partition.info().id(), first);
+        ShardCommand.Define unamended =
+                new ShardCommand.Define(partition.epoch(), info, partition.maxEntries(), partition.maxBytes());
+        state.shards().addVacant(unamended, stamp);
         state.restore(new CacheInfo(
                 cacheId,
                 new CacheDefinition(

@@ -95,6 +95,7 @@ public final class StateView implements AutoCloseable {
     }
 
     private record PartitionView(
+            CacheInfo info,
             Partition partition,
             List<SlotChunk> staged,
             @Nullable Bytes writeTimes) {}
@@ -131,7 +132,7 @@ public final class StateView implements AutoCloseable {
                 .all()
                 .forEach(data -> partitions.put(
                         data.info().id(),
-                        new PartitionView(data.partition(), data.staged(), data.writeTimes(SlotSet.ALL))));
+                        new PartitionView(data.info(), data.partition(), data.staged(), data.writeTimes(SlotSet.ALL))));
         historyFloor = state.history().floor();
         history = state.history().view();
         state.sessions().forEach((client, session) -> sessions.put(client, session.copy()));
@@ -222,8 +223,8 @@ public final class StateView implements AutoCloseable {
         for (Iterator<CacheView> each = caches.iterator(); each.hasNext(); ) {
             CacheView cache = each.next();
             CacheInfo info = cache.data().info();
-            visitor.cache(info);
             PartitionView partition = partitions.get(info.id());
+            visitor.cache(partition == null ? info : partition.info());
             if (partition != null) {
                 visitor.partition(info.id(), partition.partition());
                 if (partition.writeTimes() != null) {

@@ -3,6 +3,7 @@ package io.concordcache.raft.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
@@ -10,6 +11,7 @@ import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Role;
@@ -26,6 +28,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +92,48 @@ class GrantsTest {
 
     private static Command put(long cacheId) {
         return new Command.Write(cacheId, KEY, Condition.ANY, new Mutation.Put(KEY, Expiry.BY_RULE));
+    }
+
+    /** The cache had an access TTL of 100 ms. A negative id is a partition's, and a TTL of -1 means no access expiry. */
+    @ParameterizedTest
+    @CsvSource({"7, 100, false", "7, 200, true", "-7, 100, true", "7, -1, false", "-7, -1, false"})
+    void aReaderChangesATtlOnlyAsAnAccessWould(long id, long alteredTtl, boolean mayChooseTheLength) {
+        CacheInfo first = new CacheInfo(id, accessed(100));
+        CacheDefinition next = accessed(alteredTtl);
+        CacheInfo amendment = new CacheInfo(8, Amendment.next(first, next, next, "a test"));
+        Grants.CacheLookup caches = new Grants.CacheLookup() {
+            @Override
+            public CacheInfo cache(long cacheId) {
+                return Amendment.inForce(List.of(first, amendment)).get(0);
+            }
+
+            @Override
+            public Command completedBy(Command.Part last) {
+                return null;
+            }
+        };
+        Grants grants = grants("certificate view read *");
+        Predicate<Mutation> isAllowed = change -> {
+            try {
+                grants.require(certified("view"), append(new Command.Write(id, KEY, Condition.ANY, change)), caches);
+                return true;
+            } catch (RequestRejectedException e) {
+                return false;
+            }
+        };
+        assertThat(isAllowed.test(new Mutation.Extend(Expiry.after(100), 0, 0))).isEqualTo(alteredTtl > 0);
+        assertThat(isAllowed.test(new Mutation.Extend(Expiry.after(999), 0, 0))).isEqualTo(mayChooseTheLength);
+        assertThat(isAllowed)
+                .rejects(
+                        new Mutation.Extend(Expiry.ETERNAL, 0, 0),
+                        new Mutation.Touch(Expiry.after(0)),
+                        new Mutation.Touch(Expiry.after(1)),
+                        Mutation.REMOVE);
+    }
+
+    private static CacheDefinition accessed(long ttl) {
+        ExpiryRule rule = new ExpiryRule(Expiry.after(100), new Expiry(ttl), Expiry.UNCHANGED);
+        return new CacheDefinition("c", rule, 10, 1_000, new TreeMap<>());
     }
 
     private static void assertRefused(

@@ -196,7 +196,7 @@ public final class ShardCoordinator implements AutoCloseable {
                 new ArrayList<>(List.of(home.identity().topology(), home.isSuspended() && mayConfirm(home)));
         home.partitions()
                 .forEach(each -> wanted.add(List.of(
-                        each.info().id(),
+                        each.info(),
                         each.partition().maxEntries(),
                         each.partition().maxBytes())));
         return wanted;

@@ -1,5 +1,7 @@
 package io.concordcache.raft.shard.plan;
 
+import io.concordcache.raft.core.Amendment;
+import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardGroup;
@@ -95,12 +97,27 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
         return partition == null ? SlotSet.NONE : partition.owned();
     }
 
-    /** Returns whether a shard has the partition, with the current bounds. */
+    /** Returns whether a shard has the partition, with the current bounds and, if it can store that, the current expiry. */
     public boolean isDefined(long shardId, ShardState.PartitionState cache) {
         Partition partition = partition(shardId, cache.info().id());
         return partition != null
                 && partition.maxEntries() == cache.partition().maxEntries()
-                && partition.maxBytes() == cache.partition().maxBytes();
+                && partition.maxBytes() == cache.partition().maxBytes()
+                && (!storesExpiry(shardId)
+                        || state(shardId).partitions().stream()
+                                .map(ShardState.PartitionState::info)
+                                .anyMatch(info -> info.id() == cache.info().id()
+                                        && Amendment.haveSameExpiry(info.definition(), cache.info().definition())));
+    }
+
+    private boolean storesExpiry(long shardId) {
+        return state(shardId).level() >= FeatureLevel.EXACT_EXPIRY;
+    }
+
+    /** Returns the definition to send to a shard. It omits a changed expiry that the shard could not update later. */
+    CacheInfo definitionFor(long shardId, ShardState.PartitionState cache) {
+        CacheInfo info = cache.info();
+        return storesExpiry(shardId) ? info : new CacheInfo(info.id(), Amendment.plain(info.definition()));
     }
 
     /** Returns whether a shard has the partition, and no move of it. */
