@@ -29,7 +29,6 @@ final class ChangeFeeds {
 
     private static final int CHECKS_PER_PROBE = 5;
 
-    private final RemoteReader reads;
     private final ScheduledExecutorService scheduler;
     private final ChangeFeed.Context context;
     private final Set<ChangeFeed> all = ConcurrentHashMap.newKeySet();
@@ -45,7 +44,6 @@ final class ChangeFeeds {
             ScheduledExecutorService scheduler,
             Duration operationTimeout,
             ClientCounters counters) {
-        this.reads = reads;
         this.scheduler = scheduler;
         long maxLagNanos =
                 Math.min(TimeUnit.MILLISECONDS.toNanos(ServerPool.ATTEMPT_MILLIS), operationTimeout.toNanos() / 2);
@@ -120,7 +118,6 @@ final class ChangeFeeds {
      * log index.
      */
     CompletableFuture<?> awaitDelivery(long index, List<Command> commands) {
-        reads.recordIndex(index);
         if (all.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }

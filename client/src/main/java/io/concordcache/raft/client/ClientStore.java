@@ -18,7 +18,6 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.SlotChunk;
-import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.MemberStreams;
@@ -37,6 +36,7 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.Observers;
+import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RemoteGroup;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -326,11 +326,15 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     }
 
     private CompletableFuture<Applied> append(LogEntry entry) {
-        return RemovalTimestamps.append(entry, sent -> send(sent, entry.commands()), reads::recordLoadStamp);
+        long generation = servers.logGeneration();
+        return RemovalTimestamps.append(
+                entry,
+                sent -> send(generation, sent, entry.commands()),
+                stamp -> servers.runIfSameLog(generation, () -> reads.recordLoadStamp(stamp)));
     }
 
     /** @param awaited the commands whose changes this client's listeners must have received */
-    private CompletableFuture<Applied> send(LogEntry entry, List<Command> awaited) {
+    private CompletableFuture<Applied> send(long generation, LogEntry entry, List<Command> awaited) {
         Tracing.Place commit = traces.here();
         boolean isForwarded = servers.needsForwarding();
         Member asked = servers.leaderOrCurrent();
@@ -338,7 +342,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
         Function<Request, CompletableFuture<Response>> call =
                 sent -> channels.append(asked, sent, settings.operationTimeout());
         CompletableFuture<Response> answer =
-                ownWrites == null ? call.apply(request) : ownWrites.append(asked, entry, request, call);
+                ownWrites == null ? call.apply(request) : ownWrites.append(generation, asked, entry, request, call);
         return answer.thenApply(response -> {
                     if (isForwarded) {
                         servers.onForwardResponse(asked, response);
@@ -359,8 +363,16 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
                     }
                     return ResponseMapper.toAppendResult(response, failure);
                 })
-                .thenCompose(logged ->
-                        feeds.awaitDelivery(logged.index(), awaited).thenApply(heard -> logged.applied(commit)));
+                .thenCompose(logged -> {
+                    if (reads.recordWrite(generation, logged.index(), logged.applied().outcomes())) {
+                        return feeds.awaitDelivery(logged.index(), awaited).thenApply(heard -> logged.applied(commit));
+                    }
+                    if (logged.applied().result() == Applied.Result.CLIENT_UNKNOWN) {
+                        return CompletableFuture.completedFuture(logged.applied(commit)); // applied to neither log
+                    }
+                    // The entry is sent again, and deduplicated if the new log has it.
+                    throw new OutcomeUnknownException("the servers have just lost their newest writes", null);
+                });
     }
 
     private void checkOpen() {
@@ -530,20 +542,28 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
 
     @Override
     public ShardState shardState() {
+        return reads.fromOneLog(ReadLevel.LINEARIZABLE, operationTimeout(), this::readShard, this::recordShard)
+                .state();
+    }
+
+    private Response.Shard readShard(Duration timeout, Runnable check) {
         long generation = servers.logGeneration();
         long seen = reads.seenIndex();
         Response.Shard shard =
-                shardStates.read(request -> servers.read(request, ReadLevel.LINEARIZABLE, operationTimeout()));
+                shardStates.read(request -> servers.send(request, timeout, ServerPool.attemptTimeout(timeout), check));
         if (shard.index() < seen) {
             servers.onRollback(generation);
         }
+        return shard;
+    }
+
+    private void recordShard(Response.Shard shard) {
         // A session read must not see this shard before it had the slots that the caller now routes to it.
         reads.recordIndex(shard.index());
         reads.clock().observed(shard.state().nowMillis());
         if (shard.state().level() >= FeatureLevel.GUARDED_LOADS) {
             reads.recordLoadStamp(shard.state().stamp());
         }
-        return shard.state();
     }
 
     @Override
@@ -600,7 +620,6 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     @Override
     public void onLogReset() {
         reads.reset();
-        commit.resetLastStamp();
     }
 
     @Override
@@ -661,13 +680,12 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
 
     @Override
     public long lastStamp() {
-        return Math.max(commit.lastStamp(), reads.lastStamp());
+        return reads.lastStamp();
     }
 
     @Override
     public long loadStamp() {
-        long read = reads.loadStamp();
-        return read == Stamp.ZERO ? read : Math.max(read, commit.lastStamp());
+        return reads.loadStamp();
     }
 
     public ClientCounters counters() {

@@ -46,10 +46,11 @@ final class OwnWriteCacher {
     /**
      * Sends the request that appends an entry, or an equivalent one, and returns the response to it.
      *
+     * @param generation the {@link ServerPool#logGeneration} in which the member was chosen
      * @param call sends a request to this member
      */
     CompletableFuture<Response> append(
-            Member asked, LogEntry entry, Request request, Function<Request, CompletableFuture<Response>> call) {
+            long generation, Member asked, LogEntry entry, Request request, Function<Request, CompletableFuture<Response>> call) {
         boolean isReading = lease.nearCache().isLeasedAt(System.nanoTime() - READING_NANOS)
                 && lease.canRevalidateAt(servers.current());
         Map<LeasedCache, List<Written>> values = isReading ? admitted(entry.commands()) : Map.of();
@@ -57,7 +58,7 @@ final class OwnWriteCacher {
             return call.apply(request);
         }
         if (request instanceof Request.Forward || !lease.canRevalidateAt(asked)) {
-            return call.apply(request).thenApply(response -> onResponse(values, List.of(), response));
+            return call.apply(request).thenApply(response -> onResponse(generation, values, List.of(), response));
         }
         List<Request.ConditionalRead> sent = new ArrayList<>();
         values.forEach((cache, written) -> sent.add(new Request.ConditionalRead(
@@ -69,7 +70,7 @@ final class OwnWriteCacher {
         return call.apply(new Request.AppendAndRead(entry, sent))
                 .thenCompose(response -> ResponseMapper.isNotUnderstood(response)
                         ? call.apply(request) // an older member has taken over the address
-                        : CompletableFuture.completedFuture(onResponse(values, sent, response)));
+                        : CompletableFuture.completedFuture(onResponse(generation, values, sent, response)));
     }
 
     private Map<LeasedCache, List<Written>> admitted(List<Command> commands) {
@@ -111,13 +112,16 @@ final class OwnWriteCacher {
     }
 
     private Response onResponse(
-            Map<LeasedCache, List<Written>> values, List<Request.ConditionalRead> sent, Response response) {
+            long generation, Map<LeasedCache, List<Written>> values, List<Request.ConditionalRead> sent, Response response) {
+        if (generation != servers.logGeneration()) { // the new log may reuse the versions for other values
+            return response instanceof Response.AppendedAndRead both ? both.appended() : response;
+        }
         if (response instanceof Response.AppendedAndRead both) {
             int i = 0;
             for (Map.Entry<LeasedCache, List<Written>> each : values.entrySet()) {
                 var unused = keep(each.getKey(), each.getValue(), both.appended());
                 Response.ConditionalEntries found = both.reads().get(i);
-                each.getKey().revalidated(sent.get(i++), found.sequence(), reads.resultOf(found));
+                each.getKey().revalidated(sent.get(i++), found.sequence(), reads.resultOf(generation, found));
             }
             return both.appended();
         }

@@ -182,6 +182,7 @@ final class ReadBatcher {
     }
 
     private CompletableFuture<@Nullable ReadResult> call(Request.ConditionalRead read, Duration timeout) {
+        long generation = servers.logGeneration();
         Member asked = servers.current();
         try {
             return channels.call(asked, canRevalidateAt.test(asked) ? read : LeasedRead.unconditional(read), timeout)
@@ -189,7 +190,7 @@ final class ReadBatcher {
                         if (failure != null) {
                             servers.failOver(asked);
                         }
-                        return reads.resultOf(response);
+                        return reads.resultOf(generation, response);
                     });
         } catch (RuntimeException e) {
             return CompletableFuture.<@Nullable ReadResult>completedFuture(null); // the retry reports it

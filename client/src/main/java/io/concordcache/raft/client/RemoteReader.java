@@ -3,6 +3,8 @@ package io.concordcache.raft.client;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Request;
@@ -17,7 +19,12 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads from a member, and tracks the highest log index and timestamps that this client has seen. Thread-safe. */
+/**
+ * Reads from a member, and tracks the highest log index and timestamps that this client has seen. Thread-safe.
+ *
+ * <p>A response is recorded only if the {@link ServerPool#logGeneration} is still that of its request. Otherwise it may come from either log, so
+ * the request is repeated.
+ */
 final class RemoteReader {
     private static final long SLOW_READ_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -31,6 +38,9 @@ final class RemoteReader {
 
     /** The highest load timestamp that a member of this cluster has sent. */
     private final AtomicLong loadStamp = new AtomicLong();
+
+    /** The highest timestamp in any outcome of this client's writes. */
+    private final AtomicLong writeStamp = new AtomicLong();
 
     private volatile long revisionMask = newRevisionMask();
 
@@ -107,7 +117,7 @@ final class RemoteReader {
     }
 
     /** Records the log index, the leader's time and the timestamps of a response. */
-    void recordResponse(Response.Entries entries) {
+    private void recordResponse(Response.Entries entries) {
         recordIndex(entries.upTo());
         clock.observed(entries.nowMillis());
         recordLoadStamp(entries.loadStamp());
@@ -118,21 +128,41 @@ final class RemoteReader {
         }
     }
 
-    /** Records a response, and returns its content; null if it is not that of a successful read. */
+    /** Records a response, and returns its content; null if it is not that of a successful read, or this generation has ended. */
     @Nullable
-    ReadResult resultOf(@Nullable Response response) {
-        if (response instanceof Response.ConditionalEntries found) {
-            recordResponse(found.entries());
+    ReadResult resultOf(long generation, @Nullable Response response) {
+        if (response instanceof Response.ConditionalEntries found && recordRead(generation, found.entries())) {
             return new ReadResult(found.entries().entries(), found.cacheable(), true);
-        } else if (response instanceof Response.LeasedEntries found) {
-            recordResponse(found.entries());
+        } else if (response instanceof Response.LeasedEntries found && recordRead(generation, found.entries())) {
             return new ReadResult(found.entries().entries(), found.cacheable(), false);
-        } else if (response instanceof Response.Entries found) {
-            recordResponse(found);
+        } else if (response instanceof Response.Entries found && recordRead(generation, found)) {
             return new ReadResult(
                     found.entries(), Collections.nCopies(found.entries().size(), false), false);
         }
         return null;
+    }
+
+    private boolean recordRead(long generation, Response.Entries entries) {
+        return servers.runIfSameLog(generation, () -> recordResponse(entries));
+    }
+
+    /** Records the log index and the timestamps of a write, unless this generation has ended. Returns whether it did. */
+    boolean recordWrite(long generation, long index, List<List<Outcome>> outcomes) {
+        long stamp = highestStamp(outcomes);
+        return servers.runIfSameLog(generation, () -> {
+            recordIndex(index);
+            writeStamp.accumulateAndGet(stamp, Math::max);
+        });
+    }
+
+    private static long highestStamp(List<List<Outcome>> outcomes) {
+        long highest = Stamp.ZERO;
+        for (List<Outcome> ofCommand : outcomes) {
+            for (Outcome outcome : ofCommand) {
+                highest = Math.max(highest, Math.max(outcome.beforeVersion(), outcome.afterVersion()));
+            }
+        }
+        return highest;
     }
 
     /** Records that the client has seen the log up to this index. */
@@ -151,6 +181,7 @@ final class RemoteReader {
         newest.set(0);
         lastStamp.set(0);
         loadStamp.set(0);
+        writeStamp.set(0);
         clock.followNextObservation();
         revisionMask = newRevisionMask();
     }
@@ -171,11 +202,12 @@ final class RemoteReader {
     }
 
     long loadStamp() {
-        return loadStamp.get();
+        long read = loadStamp.get();
+        return read == Stamp.ZERO ? read : Math.max(read, writeStamp.get());
     }
 
     long lastStamp() {
-        return lastStamp.get();
+        return Math.max(lastStamp.get(), writeStamp.get());
     }
 
     LeaderClock clock() {

@@ -205,10 +205,10 @@ final class ServerPool implements LinkHistory.Listener {
                 .join();
     }
 
-    private void onProbeResponse(Member asked, Response.ProbeResult here) {
+    private void onProbeResponse(long generation, Member asked, Response.ProbeResult here) {
         boolean wasIndirect = indirect;
         List<Member> before = advertised;
-        updateMembers(asked, here, System.nanoTime());
+        var unused = runIfSameLog(generation, () -> updateMembers(asked, here, System.nanoTime()));
         if (indirect && (!wasIndirect || !before.equals(advertised))) {
             probeAdvertised();
         }
@@ -358,9 +358,10 @@ final class ServerPool implements LinkHistory.Listener {
     }
 
     private CompletableFuture<Response> trackProbe(Member member, CompletableFuture<Response> probe) {
+        long generation = logGeneration();
         return probe.whenComplete((answer, failure) -> {
             if (answer instanceof Response.ProbeResult here) {
-                onProbeResponse(member, here);
+                onProbeResponse(generation, member, here);
             } else {
                 reachable.put(member.address(), false);
             }
@@ -621,12 +622,13 @@ final class ServerPool implements LinkHistory.Listener {
                         : Answers.rethrown(last);
             }
             checkAvailable.run();
+            long generation = logGeneration();
             Member asked = current();
             try {
                 Response response = request.run(asked, Duration.ofMillis(Math.min(left, attempt.toMillis())));
                 StoreException failure = ResponseMapper.toException(response);
                 if (response instanceof Response.ProbeResult here) {
-                    onProbeResponse(asked, here);
+                    onProbeResponse(generation, asked, here);
                 }
                 if (failure == null) {
                     return response;

@@ -88,9 +88,6 @@ public final class GroupCommit implements AutoCloseable {
     private long entriesSent;
     private long commandsSent;
 
-    /** The highest timestamp of any outcome. */
-    private volatile long lastStamp;
-
     private @Nullable StoreException closed;
 
     private boolean started;
@@ -361,29 +358,7 @@ public final class GroupCommit implements AutoCloseable {
         return new CommitMetrics(commandsSent, entriesSent, queue.size());
     }
 
-    /** Returns the highest timestamp in any response; 0 before the first. */
-    public long lastStamp() {
-        return lastStamp;
-    }
-
-    /** Forgets the highest timestamp, because the clock of a cluster that has replaced the old one may be behind. */
-    public void resetLastStamp() {
-        lastStamp = 0;
-    }
-
-    /** Never runs concurrently, because only one entry is in flight at a time. */
-    private void observe(Applied applied) {
-        long newest = lastStamp;
-        for (List<Outcome> outcomes : applied.outcomes()) {
-            for (Outcome outcome : outcomes) {
-                newest = Math.max(newest, Math.max(outcome.beforeVersion(), outcome.afterVersion()));
-            }
-        }
-        lastStamp = newest;
-    }
-
     private void applied(CommitBatch batch, Applied applied) {
-        observe(applied);
         switch (applied.result()) {
             case APPLIED, REPEATED -> {
                 batch.endSpan(null);
