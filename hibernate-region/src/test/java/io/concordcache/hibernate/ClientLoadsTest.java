@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.Member;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.hibernate.CacheMode;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which loads a client caches while another node changes the regions. */
 @Tag("slow")
@@ -149,5 +153,35 @@ class ClientLoadsTest {
             query(session);
         });
         assertThat(name(1)).isEqualTo("outside");
+    }
+
+    @Test
+    void regionsFollowAServerOnAnOlderDirectory(@TempDir Path root) throws IOException {
+        queryUntilAllIsCached();
+        Member server = cluster.members().get(0);
+        Path data = cluster.directory(server.id());
+        cluster.stop(server.id());
+        Disks.copy(data, root.resolve("older"));
+        cluster.startMember(server);
+        LocalCluster.awaitEndOfOutage(store);
+        client.inTransaction(session -> session.find(Item.class, 1L).name = "new");
+        awaitHit("new");
+
+        cluster.stop(server.id());
+        Disks.delete(data);
+        Disks.copy(root.resolve("older"), data);
+        cluster.startMember(server);
+        awaitHit("old"); // the store's state, until the region is cleared
+        assertThat(store.rollbacks()).isOne();
+        client.getCache().evictAll();
+        assertThat(name(1)).isEqualTo("new");
+        awaitHit("new");
+        client.inTransaction(session -> session.find(Item.class, 1L).name = "newest");
+        assertThat(name(1)).isEqualTo("newest");
+        awaitHit("newest");
+    }
+
+    private void awaitHit(String expected) {
+        await().until(() -> Databases.selects(client, () -> name(1)) == 0 && expected.equals(name(1)));
     }
 }

@@ -11,6 +11,7 @@ import dev.openfeature.sdk.ProviderState;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.backup.Backup;
+import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.core.ExpiryRule;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -67,6 +68,10 @@ class RecoveryTest {
     /** The server keeps no data across a restart. */
     private ConcordCacheManager startServer() {
         return manager("concord:local?members=" + address);
+    }
+
+    private ConcordCacheManager startServer(Path directory) {
+        return manager("concord:local?members=" + address + "&durability=disk&directory=" + directory);
     }
 
     private ConcordCacheManager connect(String more) {
@@ -152,5 +157,31 @@ class RecoveryTest {
         eventually().until(() -> client.getProviderState() == ProviderState.READY && changed.contains("dark"));
         assertThat(client.getBooleanDetails("dark", false).getErrorCode()).isEqualTo(ErrorCode.FLAG_NOT_FOUND);
         assertChangeIsReportedAndSeen(empty, "after the restart");
+    }
+
+    @Test
+    void aClientFollowsAServerOnAnOlderDirectory(@TempDir Path root) throws IOException {
+        try (ConcordCacheManager first = startServer(root.resolve("data"))) {
+            first.createCache("flags", new MutableConfiguration<String, Object>().setTypes(String.class, Object.class))
+                    .put("dark", "false");
+        }
+        Disks.copy(root.resolve("data"), root.resolve("older"));
+        ConcordCacheManager server = startServer(root.resolve("data"));
+        api.setProviderAndWait(new ConcordFeatureProvider(connect("")));
+        assertChangeIsReportedAndSeen(server, "dark");
+        assertChangeIsReportedAndSeen(server, "lost");
+        server.close();
+        changed.clear();
+
+        ConcordCacheManager older = startServer(root.resolve("older"));
+        eventually().until(() -> changed.containsAll(List.of("dark", "lost"))); // without an evaluation
+        assertThat(client.getBooleanValue("dark", true)).isFalse();
+        assertThat(client.getBooleanDetails("lost", false).getErrorCode()).isEqualTo(ErrorCode.FLAG_NOT_FOUND);
+        assertChangeIsReportedAndSeen(older, "after the restart");
+
+        older.close();
+        eventually().until(() -> client.getProviderState() == ProviderState.STALE);
+        assertThat(client.getBooleanValue("dark", true)).isFalse();
+        assertThat(client.getBooleanValue("lost", false)).isFalse();
     }
 }

@@ -30,4 +30,13 @@ public final class Disks {
             }
         }
     }
+
+    /** Copies a directory recursively to a path that does not exist yet. */
+    public static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> all = Files.walk(from)) {
+            for (Path each : all.toList()) {
+                Files.copy(each, to.resolve(from.relativize(each)));
+            }
+        }
+    }
 }

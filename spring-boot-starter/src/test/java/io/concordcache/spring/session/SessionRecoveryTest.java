@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.backup.Backup;
+import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
@@ -177,6 +178,43 @@ class SessionRecoveryTest {
             assertWorks(context, new Server("second").sessions);
             assertThat(repository.findById(id)).isNull();
         });
+    }
+
+    @Test
+    void serversRestartOnAnOlderDirectory() throws IOException {
+        Server first = new Server("data");
+        String changed = newSession(first.sessions);
+        String deleted = newSession(first.sessions);
+        first.close();
+        Disks.copy(directory.resolve("data"), directory.resolve("older"));
+        Server second = new Server("data");
+        client().run(context -> {
+            ConcordSessionRepository repository = context.getBean(ConcordSessionRepository.class);
+            setCart(repository, changed, "lost");
+            assertThat(cart(repository, changed)).isEqualTo("lost");
+            repository.deleteById(deleted);
+            String lost = newSession(repository);
+            assertThat(repository.findById(lost)).isNotNull();
+            second.close();
+
+            Server older = new Server("older");
+            assertWorks(context, older.sessions);
+            assertThat(repository.findById(lost)).isNull();
+            assertThat(repository.findById(deleted)).isNotNull();
+            assertThat(cart(repository, changed)).isEmpty();
+            setCart(repository, changed, "new");
+            assertThat(cart(older.sessions, changed)).isEqualTo("new");
+        });
+    }
+
+    private static String cart(ConcordSessionRepository repository, String id) {
+        return requireNonNull(repository.findById(id)).getAttributeOrDefault("cart", "");
+    }
+
+    private static void setCart(ConcordSessionRepository repository, String id, String cart) {
+        ConcordSession session = requireNonNull(repository.findById(id));
+        session.setAttribute("cart", cart);
+        repository.save(session);
     }
 
     private static void request(ApplicationContext context, Consumer<HttpServletRequest> handler) throws Exception {
