@@ -32,6 +32,7 @@ import io.concordcache.raft.store.StoreObserver;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -198,6 +199,11 @@ final class CacheComponents<K, V> {
         return store.matches(info);
     }
 
+    /** See {@link CacheRecreator#onListed}. */
+    void onListed(long listedId, long rollbacksBefore) {
+        store.onListed(listedId, rollbacksBefore);
+    }
+
     /** Returns whether the cache is closed, or destroyed as far as its read level can detect. */
     boolean isGone() {
         return isClosed() || store.isGone(readLevel);
@@ -237,7 +243,7 @@ final class CacheComponents<K, V> {
     void checkOpen() {
         if (closed.get()) {
             throw new IllegalStateException(
-                    "the cache '" + name + "' " + (store.isDestroyed() ? "has been destroyed" : "is closed"));
+                    "the cache '" + name + "' " + Objects.requireNonNullElse(store.whyGone(), "is closed"));
         }
     }
 

@@ -18,6 +18,7 @@ import org.slf4j.Logger;
  */
 final class CacheRecreator {
     private static final Logger LOG = Log.of(CacheRecreator.class);
+    private static final String DESTROYED = "has been destroyed";
 
     private final CacheStore store;
     private final String name;
@@ -25,8 +26,9 @@ final class CacheRecreator {
     private final boolean canBeLost;
     private volatile long id;
     private volatile @Nullable CacheDefinition definition;
+    private volatile @Nullable String whyGone;
 
-    /** The value of {@link CacheStore#rollbacks} when the cache had this id. Guarded by this. */
+    /** The value of {@link CacheStore#rollbacks} when the cache was last known to exist. Guarded by this. */
     private long rollbacks;
 
     CacheRecreator(CacheStore store, String name, long cacheId, WeakSubscriptions subscriptions) {
@@ -55,12 +57,36 @@ final class CacheRecreator {
         return isNew;
     }
 
+    /** Records that the store has listed a cache after {@link CacheStore#rollbacks} had this value, so those rollbacks did not lose it. */
+    synchronized void onListed(long listedId, long rollbacksBefore) {
+        if (listedId == id) {
+            rollbacks = Math.max(rollbacks, rollbacksBefore);
+        }
+    }
+
     /**
      * Handles the store's response that no cache has this id. Returns true if the cache was lost and now exists again, and false if it
      * was destroyed, or a cache with other types has taken its name.
      */
     boolean recreateIfLost(long lostId) {
-        return canBeLost && recreate(lostId);
+        if (canBeLost) {
+            return recreate(lostId);
+        }
+        whyGone = DESTROYED;
+        return false;
+    }
+
+    /** Returns why the cache no longer exists, as a phrase that follows its name; null if it is not known to be gone. */
+    @Nullable
+    String whyGone() {
+        return subscriptions.sawDestroyed() ? DESTROYED : whyGone;
+    }
+
+    private void onGone(String why) {
+        if (whyGone() == null) {
+            whyGone = why;
+            LOG.info("the cache '{}' {}, so it closes on this node", name, why);
+        }
     }
 
     private synchronized boolean recreate(long lostId) {
@@ -74,11 +100,13 @@ final class CacheRecreator {
         // A tick is a barrier: it returns after all earlier events were delivered, including the cache's destruction.
         var unused = store.execute(new Command.Tick());
         if (subscriptions.sawDestroyed() || !store.checkLost(lostId, rollbacks, store.caches())) {
+            onGone(DESTROYED);
             return false;
         }
         Outcome created = store.execute(new Command.CreateCache(Amendment.plain(last)));
         long now = created.afterVersion(); // also if another client recreated it first
         if (!created.held() && !hasSameTypes(now, last)) {
+            onGone("was lost in a rollback and replaced by a cache with other types");
             return false;
         }
         rollbacks = store.rollbacks();

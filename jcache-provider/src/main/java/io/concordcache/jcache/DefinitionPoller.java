@@ -44,6 +44,9 @@ final class DefinitionPoller {
     /** The listing that all open caches have applied; null if there is none. */
     private @Nullable List<CacheInfo> applied;
 
+    /** The value of {@link CacheStore#rollbacks} before that listing. */
+    private long appliedRollbacks;
+
     /** Counts openings of caches and listings, each of which outdates a listing in progress. */
     private long generation;
 
@@ -83,9 +86,10 @@ final class DefinitionPoller {
     }
 
     private boolean isUnchanged() {
+        long rollbacks = store.rollbacks();
         List<CacheInfo> listed;
         synchronized (this) {
-            listed = managers.isEmpty() ? null : applied;
+            listed = managers.isEmpty() || rollbacks != appliedRollbacks ? null : applied;
         }
         return listed != null && store.hasSameCaches(listed);
     }
@@ -119,14 +123,19 @@ final class DefinitionPoller {
         if (open.isEmpty()) {
             return;
         }
+        long rollbacks = store.rollbacks();
         List<CacheInfo> all = store.caches();
         logChanges(all);
         for (CacheComponents<?, ?> cache : open) {
-            cache.applyDefinition(
-                    all.stream().filter(cache::matches).findFirst().orElse(null));
+            CacheInfo listed = all.stream().filter(cache::matches).findFirst().orElse(null);
+            if (listed != null) {
+                cache.onListed(listed.id(), rollbacks);
+            }
+            cache.applyDefinition(listed);
         }
         synchronized (this) {
             applied = began == generation ? all : null;
+            appliedRollbacks = rollbacks;
         }
     }
 

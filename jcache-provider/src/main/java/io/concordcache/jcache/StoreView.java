@@ -67,6 +67,17 @@ final class StoreView implements CacheStore {
         return recreator.updateDefinition(now);
     }
 
+    /** See {@link CacheRecreator#onListed}. */
+    void onListed(long listedId, long rollbacksBefore) {
+        recreator.onListed(listedId, rollbacksBefore);
+    }
+
+    /** See {@link CacheRecreator#whyGone}. */
+    @Nullable
+    String whyGone() {
+        return recreator.whyGone();
+    }
+
     /** Returns whether the store has reported that the cache was destroyed. */
     boolean isDestroyed() {
         return subscriptions.sawDestroyed();

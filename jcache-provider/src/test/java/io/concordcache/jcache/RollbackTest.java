@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.ShardCommand;
@@ -11,6 +12,7 @@ import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreHolder;
+import io.concordcache.raft.wire.Epochs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -35,6 +37,7 @@ class RollbackTest {
     @TempDir
     private Path root;
 
+    private String serverOptions = "";
     private String address;
     private CacheManager server;
     private CacheManager client;
@@ -63,7 +66,7 @@ class RollbackTest {
     private CacheManager start(String listenAt, String directory) {
         return provider.getCacheManager(
                 URI.create("concord:local?member=one&members=one=" + address + "&listen=" + listenAt
-                        + "&durability=fsync&directory=" + root.resolve(directory)),
+                        + "&durability=fsync&directory=" + root.resolve(directory) + serverOptions),
                 getClass().getClassLoader());
     }
 
@@ -98,6 +101,11 @@ class RollbackTest {
         return manager.unwrap(StoreHolder.class).store();
     }
 
+    private static void assertClosesBecause(Cache<String, ?> cache, String reason) {
+        await().until(cache::isClosed);
+        assertThatThrownBy(() -> cache.get("a")).hasMessageEndingWith(reason);
+    }
+
     private static void countTo(int last, Cache<String, Integer> cache, String key) {
         for (int i = 1; i <= last; i++) {
             cache.put(key, i);
@@ -116,6 +124,7 @@ class RollbackTest {
         });
         assertThatThrownBy(() -> destroyed.put("a", 1)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> replaced.put("a", 1)).isInstanceOf(IllegalStateException.class);
+        assertClosesBecause(destroyed, "has been destroyed");
         assertThat((Object) server.getCache("destroyed")).isNull();
         assertThat(server.getCache("replaced").get("a")).isEqualTo("text");
         assertThat(storeOf(client).rollbacks()).isZero();
@@ -195,6 +204,47 @@ class RollbackTest {
         assertThat(kept.get("a")).isEqualTo(50);
         assertThatThrownBy(() -> destroyed.put("a", 1)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> replaced.put("a", 1)).isInstanceOf(IllegalStateException.class);
+        assertClosesBecause(replaced, "replaced by a cache with other types");
         assertThat(storeOf(client).rollbacks()).isOne();
+    }
+
+    @Test
+    @Tag("slow")
+    void aCacheThatSurvivedARollbackToBeforeTheEpochsStaysDestroyed() throws IOException {
+        server.close();
+        serverOptions = "&feature-level=3";
+        try (CacheManager hidden = start(freeAddress(), "upgraded")) {
+            create(hidden, "kept", Integer.class).put("a", 0);
+        }
+        Disks.copy(root.resolve("upgraded"), root.resolve("older"));
+        serverOptions = "&feature-level=4";
+        restartAfter("upgraded", RollbackTest::awaitEpochs);
+        Cache<String, Integer> kept = client.getCache("kept");
+        kept.put("a", 1);
+        long rollbacks = storeOf(client).rollbacks();
+
+        restartAfter("older", RollbackTest::awaitEpochs);
+        assertThat(kept.get("a")).isZero();
+        assertThat(storeOf(client).rollbacks()).isGreaterThan(rollbacks);
+        pollDefinitions(client.unwrap(ConcordCacheManager.class));
+
+        restartAfter("older", hidden -> {
+            hidden.destroyCache("kept");
+            storeOf(hidden).admin().snapshot("one");
+        });
+        assertThatThrownBy(() -> kept.put("a", 2)).isInstanceOf(IllegalStateException.class);
+        assertThat((Object) server.getCache("kept")).isNull();
+    }
+
+    private static void pollDefinitions(ConcordCacheManager manager) {
+        DefinitionPoller poller = new DefinitionPoller(manager.store());
+        poller.add(manager);
+        poller.poll();
+        poller.remove(manager);
+    }
+
+    private static void awaitEpochs(CacheManager member) {
+        await().until(() -> storeOf(member).shardState().level() >= Epochs.LEVEL);
+        storeOf(member).execute(new Command.Tick()); // begins an epoch that no other log has
     }
 }
