@@ -224,7 +224,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
                 : new MemberChannels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), traces);
         breaker = new CircuitBreaker(shard, settings.operationTimeout(), this::probe);
         servers = new ServerPool(settings.servers(), channels, this::checkOpen, breaker);
-        channels.watchHistory(servers);
+        channels.watchHistory(servers.log());
         relays = channels.relayThrough(servers::byPreference);
         admin = new ClientAdmin(servers, channels, settings.operationTimeout());
         scheduler = StoreThreads.timer("concord-client-timer");
@@ -253,7 +253,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
         ownWrites = lease == null || leased == null ? null : new OwnWriteCacher(servers, reads, lease, leased);
         channels.setListener(connectionListener(servers, lease));
         feeds = new ChangeFeeds(servers, channels, reads, scheduler, settings.operationTimeout(), counters);
-        servers.onNewCluster(() -> {
+        servers.log().onNewLog(() -> {
             onLogReset();
             feeds.onNewLog();
         });
@@ -552,7 +552,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
         Response.Shard shard =
                 shardStates.read(request -> servers.send(request, timeout, ServerPool.attemptTimeout(timeout), check));
         if (shard.index() < seen) {
-            servers.onRollback(generation);
+            servers.log().onRollback(generation);
         }
         return shard;
     }
@@ -608,8 +608,8 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
 
     @Override
     public boolean checkLost(long cacheId, long rollbacksBefore, List<CacheInfo> remaining) {
-        return servers.hasUndone(cacheId, rollbacksBefore)
-                || (!servers.hasEpochs() && CacheStore.super.checkLost(cacheId, rollbacksBefore, remaining));
+        return servers.log().hasUndone(cacheId, rollbacksBefore)
+                || (!servers.log().hasEpochs() && CacheStore.super.checkLost(cacheId, rollbacksBefore, remaining));
     }
 
     @Override
@@ -665,7 +665,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
 
     @Override
     public void pin(Runnable onReplaced) {
-        servers.pin(onReplaced);
+        servers.log().pin(onReplaced);
     }
 
     @Override

@@ -1,20 +1,16 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.commit.CircuitBreaker;
-import io.concordcache.raft.link.LinkHistory;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.RefusedLinkException;
 import io.concordcache.raft.link.ResponseMapper;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
-import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
-import io.concordcache.raft.wire.RollbackDetector;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,7 +29,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Tracks the members that a client knows, the leader, and the member in use, and fails over between them. Thread-safe.
@@ -42,7 +37,7 @@ import org.slf4j.Logger;
  * uses the configured addresses, which may be mapped ports or load balancers, and assumes nothing about the member
  * behind each.
  */
-final class ServerPool implements LinkHistory.Listener {
+final class ServerPool {
     /** How long to wait for a response before failing over. */
     static final long ATTEMPT_MILLIS = 2000;
 
@@ -51,7 +46,6 @@ final class ServerPool implements LinkHistory.Listener {
     /** How often a client refreshes the member list while nothing fails. */
     static final Duration REFRESH_INTERVAL = Duration.ofSeconds(2);
 
-    private static final Logger LOG = Log.of(ServerPool.class);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
     private static final long MIN_PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -73,24 +67,12 @@ final class ServerPool implements LinkHistory.Listener {
     private final CircuitBreaker breaker;
     private final AtomicInteger turn = new AtomicInteger();
     private final AtomicLong nextProbeAt = new AtomicLong(System.nanoTime());
-    /** The log index of the newest member list. Guarded by this. */
-    private long configurationIndex = -1;
-    /** When that list was last confirmed. Guarded by this. */
+
+    /** Its lock is taken after this one, never before. */
+    private final LogTracker log;
+
+    /** When the member list was last confirmed. Guarded by this. */
     private long confirmedAt;
-
-    /** Is changed only under this lock, together with the reset that follows. */
-    private final RollbackDetector rollbacks = new RollbackDetector();
-
-    /** Whether the log that served the last call has epochs. Guarded by this. */
-    private boolean hasEpochs;
-
-    /** Members of any other cluster reject this client. */
-    private volatile ClusterId clusterId = ClusterId.NONE;
-
-    private volatile Runnable onNewCluster = () -> {};
-
-    /** Null if the client follows a cluster that replaces its own. */
-    private volatile @Nullable Runnable onReplaced;
 
     private volatile LongConsumer onLoadStamp = stamp -> {};
     /** Whether the last probe of each advertised address found this cluster. */
@@ -127,68 +109,12 @@ final class ServerPool implements LinkHistory.Listener {
         this.channels = channels;
         this.checkOpen = checkOpen;
         turn.set(ThreadLocalRandom.current().nextInt(named.size()));
-        channels.setClusterId(() -> clusterId);
+        log = new LogTracker(this::advertised);
+        channels.setClusterId(log::clusterId);
     }
 
-    /**
-     * @param listener runs before the client switches to a log that may lack entries that it has seen: that of a new
-     *     cluster, a recovery, or an older directory; must not block
-     */
-    void onNewCluster(Runnable listener) {
-        onNewCluster = listener;
-    }
-
-    /** As {@link io.concordcache.raft.store.RemoteGroup#pin}. */
-    void pin(Runnable listener) {
-        onReplaced = listener;
-    }
-
-    /** Forgets the log of this generation, which has become shorter although the cluster id is the same. */
-    synchronized void onRollback(long generation) {
-        if (generation == logGeneration()) {
-            rollbacks.onPossibleLoss();
-            forgetLog();
-        }
-    }
-
-    private void forgetLog() {
-        LOG.warn(
-                "The members {} have restarted with an older state, and lost their newest writes;"
-                        + " removed entries may be back, so clear the caches that mirror a database",
-                advertised);
-        configurationIndex = -1;
-        onNewCluster.run();
-    }
-
-    @Override
-    public synchronized void onReported(Response.History history, long index) {
-        if (history.clusterId().equals(clusterId) && !rollbacks.isAbandoned(history.epochs())) {
-            observe(history, index);
-        }
-    }
-
-    @Override
-    public synchronized void onServed(Response.@Nullable History history, long index) {
-        hasEpochs = history != null && history.epochs().lastId() != 0;
-        if (history != null && history.clusterId().matches(clusterId)) {
-            observe(history, index);
-        }
-    }
-
-    private void observe(Response.History history, long index) {
-        if (rollbacks.observe(history.epochs(), index)) {
-            forgetLog();
-        }
-    }
-
-    /** Returns whether every rollback is detected, with its extent. */
-    synchronized boolean hasEpochs() {
-        return hasEpochs;
-    }
-
-    /** Returns whether a rollback since this {@link #logGeneration} has undone the operation with this timestamp. */
-    synchronized boolean hasUndone(long stamp, long generation) {
-        return rollbacks.hasUndone(stamp, generation);
+    LogTracker log() {
+        return log;
     }
 
     /** @param listener receives the load timestamps in probe responses from this client's cluster; must not block */
@@ -234,50 +160,29 @@ final class ServerPool implements LinkHistory.Listener {
      * another cluster also when it has taken over most addresses.
      */
     synchronized void updateMembers(Member asked, Response.ProbeResult here, long now) {
-        ClusterId id = here.clusterId();
-        boolean isOther = !id.matches(clusterId);
+        boolean isOther = !here.clusterId().matches(log.clusterId());
         reachable.put(asked.address(), !isOther);
         if (isOther && indirect && !hasAddress(named, asked)) {
             return; // on the client's network, the advertised address belongs to another cluster
         }
         lastProbe = isOther ? null : here;
         answeredAt = now;
-        long recoveries = id.isKnown() && clusterId.isKnown() ? id.epoch() - clusterId.epoch() : 0;
-        boolean isDoubtful = isOther
-                ? !hasMostAddresses(here)
-                : recoveries < 0 || (id.epoch() <= clusterId.epoch() && here.configurationIndex() < configurationIndex);
+        boolean isDoubtful = isOther ? !hasMostAddresses(here) : log.isOutdated(here);
         if (here.all().isEmpty() || (isDoubtful && now - confirmedAt < STALE.toNanos())) {
             return;
         }
-        Runnable pinned = onReplaced;
-        if (isOther && pinned != null) {
-            pinned.run();
+        if (!log.follow(here)) {
             return;
         }
         if (isOther) {
-            LOG.warn(
-                    "The cluster with id {} is gone; continuing with the new one at {}, id {}",
-                    clusterId.text(),
-                    here.all(),
-                    id.text());
-            rollbacks.onNewCluster();
-            onNewCluster.run();
             reachable.clear();
             reachable.put(asked.address(), true);
-        } else if (recoveries != 0) {
-            LOG.warn("The cluster was recovered and may have lost its newest writes; continuing with {}", here.all());
-            rollbacks.onPossibleLoss();
-            onNewCluster.run();
-        }
-        if (id.isKnown()) {
-            clusterId = id;
         }
         Response.Details details = here.details();
         if (details != null) {
             onLoadStamp.accept(details.loadStamp());
         }
         confirmedAt = now;
-        configurationIndex = here.configurationIndex();
         advertised = here.all();
         chooseAddresses(asked);
         String leading = here.leader();
@@ -408,18 +313,14 @@ final class ServerPool implements LinkHistory.Listener {
         return hasAddress(advertised, member);
     }
 
-    /** Returns the argument for {@link #runIfSameLog}; call it before choosing a member. */
+    /** Returns the argument for {@link #runIfSameLog}; call it before choosing a member. Waits for a switch of clusters. */
     synchronized long logGeneration() {
-        return rollbacks.count();
+        return log.generation();
     }
 
     /** Records a response unless it may refer to a log that has been replaced. Returns whether it did. */
     synchronized boolean runIfSameLog(long generation, Runnable record) {
-        boolean isSame = generation == logGeneration();
-        if (isSame) {
-            record.run();
-        }
-        return isSame;
+        return log.runIfCurrent(generation, record);
     }
 
     /** Returns the addresses in use. */

@@ -73,7 +73,7 @@ class ServerPoolTest {
         try (MemberChannels channels = new MemberChannels("c", LinkCompression.OFF, null, null, Traces.none())) {
             ServerPool servers = new ServerPool(members("a"), channels, () -> {});
             AtomicInteger changes = new AtomicInteger();
-            servers.onNewCluster(changes::incrementAndGet);
+            servers.log().onNewLog(changes::incrementAndGet);
             heard(servers, cluster(1, 1, 2, 3), 0);
 
             heard(servers, cluster(2, 3, 4, 5), 1);
@@ -91,7 +91,7 @@ class ServerPoolTest {
         try (MemberChannels channels = new MemberChannels("c", LinkCompression.OFF, null, null, Traces.none())) {
             ServerPool servers = new ServerPool(members("a"), channels, () -> {});
             AtomicInteger changes = new AtomicInteger();
-            servers.onNewCluster(changes::incrementAndGet);
+            servers.log().onNewLog(changes::incrementAndGet);
             heard(servers, cluster(new ClusterId(1, 1), 1, 2, 3), 0);
             heard(servers, cluster(new ClusterId(1, 2), 3), 1);
             heard(servers, cluster(new ClusterId(1, 1), 1, 2, 3), 2);

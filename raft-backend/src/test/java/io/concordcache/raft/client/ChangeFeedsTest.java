@@ -50,7 +50,7 @@ class ChangeFeedsTest {
             ServerPool servers = new ServerPool(cluster.members(), channels, () -> {});
             ChangeFeeds feeds = new ChangeFeeds(
                     servers, channels, new RemoteReader(servers, timeout), scheduler, timeout, new ClientCounters());
-            servers.onNewCluster(feeds::onNewLog);
+            servers.log().onNewLog(feeds::onNewLog);
             feeds.open(TextCache.create(cluster.store("m1")), change -> {}, null)
                     .opened()
                     .join();
