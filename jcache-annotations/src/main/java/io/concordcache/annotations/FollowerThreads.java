@@ -1,30 +1,46 @@
 package io.concordcache.annotations;
 
-import java.util.concurrent.Executor;
+import java.util.List;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
- * Resumes the calls that have waited for another's computation. The JDK's default executor would start a thread for each on one or two CPUs.
- * The pool exceeds its size only to replace a thread that waits for a future, which a queued call may have to complete.
+ * The pools for calls that have waited for another's computation. The JDK's default executor would start a thread for each on one or two CPUs.
+ * A pool exceeds its size, up to {@value #MAX_THREADS} threads, only to replace a thread that waits for a future. The calls that its threads make
+ * or wait for use the pool of the next tier, so they are not queued behind those threads.
  */
 final class FollowerThreads {
+    private static final System.Logger LOG = System.getLogger(FollowerThreads.class.getName());
     private static final int THREADS = 64;
+    private static final int MAX_THREADS = 256;
+    private static final int TIERS = 8;
     private static final long KEEP_ALIVE_MILLIS = 100;
-    private static final Executor POOL = new ForkJoinPool(
-            THREADS,
-            FollowerThreads::newThread,
-            null,
-            true,
-            0,
-            Integer.MAX_VALUE,
-            1,
-            null,
-            KEEP_ALIVE_MILLIS,
-            TimeUnit.MILLISECONDS);
+    private static final AtomicLong NEXT_WARNING_NANOS = new AtomicLong(System.nanoTime());
+    private static final List<ForkJoinPool> POOLS =
+            Stream.generate(FollowerThreads::newPool).limit(TIERS).toList();
 
     private FollowerThreads() {}
+
+    private static ForkJoinPool newPool() {
+        return new ForkJoinPool(
+                THREADS,
+                FollowerThreads::newThread,
+                null,
+                true,
+                0,
+                MAX_THREADS,
+                1,
+                saturated -> {
+                    warn();
+                    return true; // the wait proceeds without a replacement
+                },
+                KEEP_ALIVE_MILLIS,
+                TimeUnit.MILLISECONDS);
+    }
 
     private static ForkJoinWorkerThread newThread(ForkJoinPool pool) {
         ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool);
@@ -32,18 +48,25 @@ final class FollowerThreads {
         return thread;
     }
 
-    /** Returns an executor whose tasks have the context class loader of the current thread. */
-    static Executor forCaller() {
-        ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        return task -> POOL.execute(() -> {
-            Thread self = Thread.currentThread();
-            ClassLoader before = self.getContextClassLoader();
-            self.setContextClassLoader(loader);
-            try {
-                task.run();
-            } finally {
-                self.setContextClassLoader(before);
-            }
-        });
+    private static void warn() {
+        long now = System.nanoTime();
+        long due = NEXT_WARNING_NANOS.get();
+        if (now - due >= 0 && NEXT_WARNING_NANOS.compareAndSet(due, now + TimeUnit.MINUTES.toNanos(1))) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "All " + MAX_THREADS + " threads that resume @ComputeOnce calls are blocked, which is the limit;"
+                            + " further calls wait until one returns. Give stages that block an executor of their own",
+                    new Exception("stack trace of a blocked thread"));
+        }
+    }
+
+    /** Returns the tier for the calls that the current thread makes or waits for. */
+    static int nextTier() {
+        ForkJoinPool own = ForkJoinTask.getPool();
+        return own == null ? 0 : Math.min(POOLS.indexOf(own) + 1, TIERS - 1);
+    }
+
+    static void execute(int tier, Runnable task) {
+        POOLS.get(tier).execute(task);
     }
 }

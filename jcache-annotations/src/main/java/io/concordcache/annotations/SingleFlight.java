@@ -166,8 +166,8 @@ final class SingleFlight {
     @SuppressWarnings("FutureReturnValueIgnored") // it is returned
     private CompletionStage<@Nullable Object> follow(
             FlightKey id, Flight<Loader> leader, ComputeOnce once, Loader loader, int waits) {
-        return leader.result()
-                .copy()
+        Follower follower = new Follower();
+        return follower.follow(leader.result())
                 .orTimeout(once.deadlineMillis(), TimeUnit.MILLISECONDS)
                 // Async, to keep this work off the JDK's single timeout thread.
                 .handleAsync(
@@ -184,7 +184,7 @@ final class SingleFlight {
                                     ? leader.result().copy()
                                     : runStage(id, once, loader, waits + 1);
                         }),
-                        FollowerThreads.forCaller())
+                        follower::resume)
                 .thenCompose(stage -> stage);
     }
 

@@ -3,6 +3,7 @@ package io.concordcache.jcache;
 import static io.concordcache.jcache.AsyncCallsTest.burst;
 import static io.concordcache.jcache.AsyncCallsTest.result;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
@@ -74,5 +75,31 @@ class BlockingStagesTest extends RolesFixture {
         var stages = saturate(Role.SINGLE, 100, () -> {});
         here.putAsync("k", 2).thenRun(() -> release.complete(true));
         stages.forEach(AsyncCallsTest::result);
+    }
+
+    /** An interrupted wait counts, and takes no time. */
+    private static void beginToWait(CompletionStage<?> stage) {
+        Thread.currentThread().interrupt();
+        var unusedFailure = catchThrowable(() -> stage.toCompletableFuture().get());
+        var unusedFlag = Thread.interrupted();
+    }
+
+    @Test
+    void awaitedStagesMayWaitForAQueuedCall() {
+        CompletableFuture<CompletionStage<?>> queued = new CompletableFuture<>();
+        Runnable wait = () -> result(result(queued));
+        var earlier = saturate(Role.SINGLE, 200, wait);
+        release.complete(true);
+        earlier.forEach(BlockingStagesTest::beginToWait);
+        await().until(() -> begun.get() >= 2 * 72);
+
+        CompletionStage<?> call = here.putAsync("k", 2); // completes before the later reads
+        beginToWait(call);
+        var later = burst(100, i -> here.getAsync("k").thenRun(wait));
+        later.forEach(BlockingStagesTest::beginToWait);
+        queued.complete(call);
+
+        earlier.forEach(AsyncCallsTest::result);
+        later.forEach(AsyncCallsTest::result);
     }
 }

@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a limited number of tasks at a time on borrowed threads. A task that has stalled no longer counts against the limit, because it may be
  * waiting for a queued one. At most {@value #MAX_STALLED} threads are added for that. Beyond them, one is added only after a second in which no
- * task has begun or ended, which may be a deadlock. Callers bound the queue. Thread-safe.
+ * task has begun or ended, which may be a deadlock. No more than {@value #MAX_THREADS} tasks ever run at a time, so a task that others wait for
+ * needs another executor. Callers bound the queue. Thread-safe.
  */
 public final class LimitedExecutor implements Executor {
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long STANDSTILL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_STALLED = 64;
+    private static final int MAX_THREADS = 256;
 
     private final Executor threads;
     private final int limit;
@@ -29,7 +31,7 @@ public final class LimitedExecutor implements Executor {
     // Guarded by this.
     private final Deque<Runnable> queue = new ArrayDeque<>();
     private final Set<Worker> counted = new HashSet<>();
-    private int workers;
+    private final Set<Worker> workers = new HashSet<>();
     private long progressNanos;
     private boolean isWatched;
 
@@ -58,13 +60,13 @@ public final class LimitedExecutor implements Executor {
     }
 
     private int room() {
-        return Math.min(limit - counted.size(), limit + MAX_STALLED - workers);
+        return Math.min(limit - counted.size(), Math.min(limit + MAX_STALLED, MAX_THREADS) - workers.size());
     }
 
     private void start(Worker worker) {
         borrowThread(worker);
         counted.add(worker);
-        workers++;
+        workers.add(worker);
     }
 
     private void borrowThread(Runnable task) {
@@ -76,21 +78,50 @@ public final class LimitedExecutor implements Executor {
     }
 
     private void watch() {
+        boolean hasWarned = false;
         do {
             LockSupport.parkNanos(CHECK_NANOS);
             var unused = Thread.interrupted(); // a shutdown must not make this loop spin
+            Thread blocked = hasWarned ? null : blockedAtCeiling();
+            if (blocked != null) {
+                hasWarned = true;
+                warn(blocked);
+            }
         } while (replaceStalled());
+    }
+
+    /** Returns one of the threads if all are blocked and none may be added; otherwise null. */
+    private synchronized @Nullable Thread blockedAtCeiling() {
+        return workers.size() >= MAX_THREADS && isAtStandstill(System.nanoTime())
+                ? workers.iterator().next().thread
+                : null;
+    }
+
+    private static void warn(Thread blocked) {
+        Exception where = new Exception("stack trace of " + blocked.getName());
+        where.setStackTrace(blocked.getStackTrace());
+        Log.of(LimitedExecutor.class)
+                .warn(
+                        "All {} threads of an executor are blocked, which is the limit; further tasks wait until one"
+                                + " returns. If this stack trace shows application code, give it a timeout or an"
+                                + " executor of its own",
+                        MAX_THREADS,
+                        where);
+    }
+
+    private boolean isAtStandstill(long now) {
+        return counted.isEmpty() && !queue.isEmpty() && now - progressNanos >= STANDSTILL_NANOS;
     }
 
     /** Returns whether tasks are still queued. */
     private synchronized boolean replaceStalled() {
         isWatched = false; // in case no thread can be started
         long now = System.nanoTime();
-        counted.removeIf(worker -> worker.hasStarted && now - worker.taskStartNanos >= stallNanos);
+        counted.removeIf(worker -> worker.thread != null && now - worker.taskStartNanos >= stallNanos);
         for (int i = Math.min(queue.size(), room()); i > 0; i--) {
             start(new Worker(queue::pollFirst));
         }
-        if (counted.isEmpty() && !queue.isEmpty() && now - progressNanos >= STANDSTILL_NANOS) {
+        if (workers.size() < MAX_THREADS && isAtStandstill(now)) {
             start(new Worker(queue::pollLast)); // the oldest tasks are likely to wait as their predecessors do
         }
         isWatched = !queue.isEmpty();
@@ -101,9 +132,9 @@ public final class LimitedExecutor implements Executor {
         Runnable task = counted.contains(worker) ? worker.source.get() : null;
         if (task == null) {
             counted.remove(worker);
-            workers--;
+            workers.remove(worker);
         }
-        worker.hasStarted = true;
+        worker.thread = Thread.currentThread();
         progressNanos = System.nanoTime();
         worker.taskStartNanos = progressNanos;
         return task;
@@ -111,7 +142,7 @@ public final class LimitedExecutor implements Executor {
 
     private final class Worker implements Runnable {
         private final Supplier<@Nullable Runnable> source;
-        private boolean hasStarted;
+        private @Nullable Thread thread;
         private long taskStartNanos;
 
         Worker(Supplier<@Nullable Runnable> source) {

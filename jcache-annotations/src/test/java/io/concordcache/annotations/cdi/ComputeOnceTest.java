@@ -403,6 +403,33 @@ class ComputeOnceTest {
     }
 
     @Test
+    void blockedWaitersHaveACeilingAndMayWaitForOtherCalls() {
+        Slow slow = start();
+        slow.stage("k");
+        slow.stage("earlier");
+        slow.stage("own");
+        CompletableFuture<String> earlier = slow.stage("earlier").toCompletableFuture();
+        AtomicInteger begun = new AtomicInteger();
+        CompletableFuture<?>[] stages = Stream.generate(() -> slow.stage("k")
+                        .thenRun(() -> {
+                            CompletableFuture<String> own = slow.stage("own").toCompletableFuture();
+                            begun.incrementAndGet();
+                            CompletableFuture.allOf(own).join();
+                            earlier.join();
+                        })
+                        .toCompletableFuture())
+                .limit(600)
+                .toArray(CompletableFuture<?>[]::new);
+        Slow.pending.get(0).complete("v");
+        try {
+            Awaitility.await().during(Duration.ofMillis(200)).until(() -> begun.get() > 200 && begun.get() <= 256);
+        } finally {
+            Slow.pending.forEach(stage -> stage.complete("v"));
+        }
+        assertThat(CompletableFuture.allOf(stages)).succeedsWithin(SOON);
+    }
+
+    @Test
     void aStageThatFailsFailsForAll() {
         Slow slow = start();
         CompletionStage<String> first = slow.stage("k");

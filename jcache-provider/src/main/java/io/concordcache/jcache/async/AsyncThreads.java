@@ -16,8 +16,8 @@ public final class AsyncThreads {
     /** For steps that wait only for the store. */
     final Executor store;
 
-    /** Also offered the dependent stages of a call that a thread is waiting for, since they may be queued behind that thread. */
-    final Executor awaitedStages;
+    /** The reserved executors of {@link Waiters}, by tier. */
+    final List<Executor> awaitedStages;
 
     private final Executor threads;
     private final List<Executor> stagesByDepth;
@@ -30,13 +30,13 @@ public final class AsyncThreads {
         steps = new LimitedExecutor(threads, 2, Duration.ofMillis(250));
         store = blocking(16);
         awaitedStages = forStages(pool);
-        stagesByDepth = Stream.generate(() -> forStages(pool))
-                .limit(Nesting.MAX_DEPTH + 1L)
-                .toList();
+        stagesByDepth = forStages(pool);
     }
 
-    private static Executor forStages(Executor pool) {
-        return new LimitedExecutor(pool, 8, STAGE_STALL_TIME);
+    private static List<Executor> forStages(Executor pool) {
+        return Stream.<Executor>generate(() -> new LimitedExecutor(pool, 8, STAGE_STALL_TIME))
+                .limit(Nesting.MAX_DEPTH + 1L)
+                .toList();
     }
 
     /** Returns a new executor that does not grow while its tasks wait for the store, because they time out first. */

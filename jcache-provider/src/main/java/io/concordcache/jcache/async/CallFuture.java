@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
 final class CallFuture<T extends @Nullable Object> extends CompletableFuture<T> {
     private static final long BRIEF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private final CompletableFuture<Boolean> awaited;
+    private final Waiters waiters;
 
-    /** @param awaited is completed by the first wait that is not brief */
-    CallFuture(CompletableFuture<Boolean> awaited) {
-        this.awaited = awaited;
+    /** @param waiters is told of each wait that is not brief */
+    CallFuture(Waiters waiters) {
+        this.waiters = waiters;
     }
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        return new CallFuture<>(awaited);
+        return new CallFuture<>(waiters);
     }
 
     @Override
@@ -51,9 +51,9 @@ final class CallFuture<T extends @Nullable Object> extends CompletableFuture<T> 
         } catch (ExecutionException | CancellationException e) {
             // the caller's own wait reports it
         } catch (TimeoutException e) {
-            awaited.complete(true);
+            waiters.addCurrentThread();
         } catch (InterruptedException e) {
-            awaited.complete(true);
+            waiters.addCurrentThread();
             Thread.currentThread().interrupt();
         }
     }

@@ -9,6 +9,7 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Tracing;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Admits the asynchronous calls of one cache, starts each in its turn, and runs its steps in the caller's context. Thread-safe. */
@@ -110,8 +112,10 @@ public final class CallScheduler {
         private final @Nullable Tracing tracing;
         private final Tracing.@Nullable Step span;
         private final Nesting nesting;
-        /** Completes when a thread is known or likely to wait for this call. */
-        private final CompletableFuture<Boolean> awaited = new CompletableFuture<>();
+        private final Waiters waiters;
+
+        /** The caches whose loaders or writers have led to this call, and so may hold their threads until it completes. */
+        private final List<CallScheduler> callers;
 
         private final KeyOrder keys;
         private final boolean mayWait;
@@ -129,9 +133,15 @@ public final class CallScheduler {
             this.tracing = tracing;
             span = tracing == null ? null : tracing.call(operation, cacheName);
             nesting = new Nesting(outer == null ? null : outer.nesting);
-            if (isInListener.getAsBoolean() || (outer != null && outer.awaited.isDone())) {
-                awaited.complete(true);
+            waiters = new Waiters(threads.awaitedStages, outer == null ? null : outer.waiters);
+            if (isInListener.getAsBoolean()) {
+                waiters.addCurrentThread();
             }
+            callers = outer == null || outer.isDone
+                    ? List.of()
+                    : Stream.concat(outer.callers.stream(), Stream.of(outer.scheduler()))
+                            .distinct()
+                            .toList();
             isNested = outer != null && !outer.isDone && outer.scheduler().equals(scheduler());
             keys = outer != null && isNested ? outer.orderOfNestedCalls() : order;
             boolean isFollowUp = outer != null && outer.isDone && outer.followUps++ < FOLLOW_UP_CALLS;
@@ -140,7 +150,7 @@ public final class CallScheduler {
 
         /** Returns a future for the result. A wait for it, or for a stage that depends on it, lets this call pass queued ones. */
         public <T extends @Nullable Object> CompletableFuture<T> newResult() {
-            return new CallFuture<>(awaited);
+            return new CallFuture<>(waiters);
         }
 
         private CallScheduler scheduler() {
@@ -183,7 +193,7 @@ public final class CallScheduler {
                 }
             });
             threads.stages(nesting).execute(task);
-            var unused = awaited.thenRunAsync(task, threads.awaitedStages);
+            waiters.setCompletion(task);
         }
 
         private <T extends @Nullable Object> void complete(
@@ -263,7 +273,7 @@ public final class CallScheduler {
 
         /** Runs a step that may call a loader or writer, or wait for the lock that another caller holds for one. */
         public <T extends @Nullable Object> CompletableFuture<T> withCallbacks(Supplier<T> step) {
-            return CompletableFuture.supplyAsync(step, on(isNested ? threads.stages(nesting) : callbacks));
+            return CompletableFuture.supplyAsync(step, unlessReentrant(callbacks));
         }
 
         /** Like {@link #withCallbacks}, for a step that loads this key or waits for its load. */
@@ -271,7 +281,7 @@ public final class CallScheduler {
             if (loading.add(key)) {
                 return withCallbacks(step).whenComplete((value, failure) -> loading.remove(key));
             }
-            return CompletableFuture.supplyAsync(step, on(isNested ? threads.stages(nesting) : loadWaiters));
+            return CompletableFuture.supplyAsync(step, unlessReentrant(loadWaiters));
         }
 
         /** Ends the turn, because a listener may wait for a later call, and then runs the wait for listeners, if any. */
@@ -296,6 +306,10 @@ public final class CallScheduler {
                 unavailableNanos = System.nanoTime();
                 throw e;
             }
+        }
+
+        private Executor unlessReentrant(Executor usual) {
+            return on(callers.contains(scheduler()) ? threads.stages(nesting) : usual);
         }
 
         private Executor on(Executor executor) {

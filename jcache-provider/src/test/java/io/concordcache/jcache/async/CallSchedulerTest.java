@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -66,5 +69,28 @@ class CallSchedulerTest {
         response.complete(true);
         assertThat(hanging.get()).isNull();
         assertThat(write(1, 1).get()).isNull();
+    }
+
+    private static CompletableFuture<Boolean> callBack(CallScheduler cache, Supplier<Boolean> loader) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        cache.newCall("get", null)
+                .run(call -> call.withCallbacks(loader), (value, failure) -> result.complete(failure == null));
+        return result.orTimeout(10, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void loadersMayReenterTheirCacheThroughAnother() {
+        Duration timeout = Duration.ofMinutes(1);
+        AsyncThreads shared = new AsyncThreads(pool, timeout);
+        CallScheduler first = new CallScheduler("first", shared, timeout, () -> false);
+        CallScheduler second = new CallScheduler("second", shared, timeout, () -> false);
+        CompletableFuture<Boolean> allQueued = new CompletableFuture<>();
+        Supplier<Boolean> inner = () -> callBack(first, () -> true).join();
+        Supplier<Boolean> outer = () -> allQueued.join() && callBack(second, inner).join();
+
+        var calls = Stream.generate(() -> callBack(first, outer)).limit(300).toList();
+        allQueued.complete(true);
+
+        assertThat(calls).allMatch(CompletableFuture::join);
     }
 }

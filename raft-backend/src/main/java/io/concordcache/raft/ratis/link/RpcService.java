@@ -15,6 +15,7 @@ import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -110,6 +111,11 @@ public final class RpcService {
         /** Returns the request if it is for a {@link StreamSender} instead of {@link #answer}; otherwise null. */
         public Request.@Nullable StreamControl streamControl() {
             return request instanceof Request.StreamControl control ? control : null;
+        }
+
+        /** Returns the request of a call that is not {@linkplain #isQuick quick}. */
+        public Request request() {
+            return Objects.requireNonNull(request);
         }
 
         /** Whether clients also make this call on their link for streams. */

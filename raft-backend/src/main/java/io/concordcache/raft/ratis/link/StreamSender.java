@@ -15,7 +15,6 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +39,7 @@ public final class StreamSender {
 
     private final Link link;
     private final ReplyBuffers.Connection buffers;
-    private final Executor executor;
+    private final BlockingRequests requests;
     private final Duration maxPause;
     private final BiConsumer<Request, StreamSink> handler;
     private final Map<Long, LinkSink> streams = new ConcurrentHashMap<>();
@@ -57,20 +56,20 @@ public final class StreamSender {
 
     /** @param handler starts a stream; may block */
     public StreamSender(
-            Link link, ReplyBuffers.Connection buffers, Executor executor, BiConsumer<Request, StreamSink> handler) {
-        this(link, buffers, executor, handler, MAX_PAUSE);
+            Link link, ReplyBuffers.Connection buffers, BlockingRequests requests, BiConsumer<Request, StreamSink> handler) {
+        this(link, buffers, requests, handler, MAX_PAUSE);
     }
 
     StreamSender(
             Link link,
             ReplyBuffers.Connection buffers,
-            Executor executor,
+            BlockingRequests requests,
             BiConsumer<Request, StreamSink> handler,
             Duration maxPause) {
         this.maxPause = maxPause;
         this.link = link;
         this.buffers = buffers;
-        this.executor = executor;
+        this.requests = requests;
         this.handler = handler;
     }
 
@@ -101,7 +100,15 @@ public final class StreamSender {
         link.limitPauses(maxPause, () -> !hasOtherCalls && !streams.isEmpty());
         LinkSink sink = new LinkSink(id, open);
         streams.put(id, sink);
-        execute(() -> sink.run(() -> handler.accept(open.request(), sink)));
+        Runnable start = () -> {
+            if (link.isOpen()) {
+                sink.run(() -> handler.accept(open.request(), sink));
+            }
+        };
+        if (!requests.offer(open.request(), 0, start)) {
+            sink.send(BlockingRequests.OVERLOADED);
+            sink.complete();
+        }
     }
 
     private static Response unavailable(String why) {
@@ -122,7 +129,7 @@ public final class StreamSender {
 
     private void execute(Runnable task) {
         try {
-            executor.execute(task);
+            requests.threads().execute(task);
         } catch (RejectedExecutionException e) {
             link.close(); // the member is closing
         }

@@ -7,6 +7,7 @@ import io.concordcache.raft.link.Link;
 import io.concordcache.raft.link.LinkCompression;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.link.BlockingRequests;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.MemberAuthenticator;
 import io.concordcache.raft.ratis.link.ReplyBuffers;
@@ -92,6 +93,7 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
     private final AtomicInteger handshakes = new AtomicInteger();
     private final Map<Link, Caller> links = new ConcurrentHashMap<>();
     private final ExecutorService executor = Executors.newCachedThreadPool(StoreThreads.daemon("concord-call"));
+    private final BlockingRequests requests = new BlockingRequests(executor);
     private final ScheduledThreadPoolExecutor timer = StoreThreads.timer("concord-link-timer");
 
     private volatile @Nullable FollowerHandler raft;
@@ -299,7 +301,7 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
             this.caller = caller;
             this.buffers = handler.replyBuffers().open(link, caller.address());
             this.streams =
-                    new StreamSender(link, buffers, executor, (request, sink) -> handler.stream(request, caller, sink));
+                    new StreamSender(link, buffers, requests, (request, sink) -> handler.stream(request, caller, sink));
             caller.setPushChannel(this::push);
             caller.setLink(link);
         }
@@ -389,6 +391,7 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
         }
 
         private void call(long id, ByteBuffer body) throws IOException {
+            int bytes = body.remaining();
             RpcService.Call call = new RpcService.Call(cluster, handler, caller, buffers, body);
             Request.StreamControl control = call.streamControl();
             if (control != null) {
@@ -411,10 +414,14 @@ public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
                 respond(Link.Kind.ANSWER, id, CompletableFuture.completedFuture(known), call::release);
                 return;
             }
-            try {
-                executor.execute(() -> respond(Link.Kind.ANSWER, id, call.answer(), call::release));
-            } catch (RejectedExecutionException e) {
-                throw new IOException("the member is closing", e);
+            Runnable answer = () -> {
+                if (!closed) {
+                    respond(Link.Kind.ANSWER, id, call.answer(), call::release);
+                }
+            };
+            if (!requests.offer(call.request(), bytes, answer)) {
+                ByteBuffer refusal = ResponseCodec.encode(BlockingRequests.OVERLOADED);
+                respond(Link.Kind.ANSWER, id, CompletableFuture.completedFuture(refusal));
             }
         }
 

@@ -78,13 +78,13 @@ class StreamSenderTest {
         StreamSender sender = new StreamSender(
                 link,
                 buffers,
-                task -> {
+                new BlockingRequests(task -> {
                     if (isPaused) {
                         deferred.add(task);
                     } else {
                         executor.execute(task);
                     }
-                },
+                }),
                 (request, sink) -> sinks.add(sink),
                 maxPause);
         return new Link.Receiver() {

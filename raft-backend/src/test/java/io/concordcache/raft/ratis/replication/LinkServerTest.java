@@ -1,6 +1,7 @@
 package io.concordcache.raft.ratis.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.link.Link;
 import io.concordcache.raft.link.LinkCompression;
@@ -10,6 +11,11 @@ import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.ratis.log.LogMemoryBudget;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.RequestCodec;
+import io.concordcache.raft.wire.Response;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
@@ -18,17 +24,21 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Checks the response of a follower that cannot append. */
+/** Checks the responses of a follower that cannot append, and of a member whose requests block. */
 @Timeout(30)
 class LinkServerTest {
     private static final String CLOSED = "the log is expected to be open, but it is closed";
@@ -79,26 +89,32 @@ class LinkServerTest {
 
     private static String hears(Link.Kind kind, boolean ending) throws IOException, InterruptedException {
         Leader leader = new Leader();
-        try (LinkServer server = new LinkServer(
-                        "c",
-                        noCalls(),
-                        LinkCompression.OFF,
-                        null,
-                        MemberAuthenticator.none(),
-                        new LogMemoryBudget(MemoryBudget.unshared()));
-                ServerSocketChannel listener =
-                        ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+        try (LinkServer server = serverOf(noCalls());
+                ServerSocketChannel listener = listen();
+                Link link = connect(server, listener, leader)) {
             server.serve(new Failing(ending));
-            InetSocketAddress address = (InetSocketAddress) listener.getLocalAddress();
-            try (Link link = Link.connect(address, "leader", server.timer(), LinkCompression.OFF, null, leader)) {
-                SocketChannel accepted = listener.accept();
-                int magic = accepted.read(ByteBuffer.allocate(4));
-                assertThat(magic).isEqualTo(4);
-                server.accept(accepted);
-                assertThat(link.send(kind, 7, ByteBuffer.allocate(0))).isTrue();
-                return leader.heard.take();
-            }
+            assertThat(link.send(kind, 7, ByteBuffer.allocate(0))).isTrue();
+            return leader.heard.take();
         }
+    }
+
+    private static LinkServer serverOf(RpcService.Handler handler) {
+        LogMemoryBudget memory = new LogMemoryBudget(MemoryBudget.unshared());
+        return new LinkServer("c", handler, LinkCompression.OFF, null, MemberAuthenticator.none(), memory);
+    }
+
+    private static ServerSocketChannel listen() throws IOException {
+        return ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    }
+
+    private static Link connect(LinkServer server, ServerSocketChannel listener, Leader peer) throws IOException {
+        InetSocketAddress address = (InetSocketAddress) listener.getLocalAddress();
+        Link link = Link.connect(address, "leader", server.timer(), LinkCompression.OFF, null, peer);
+        SocketChannel accepted = listener.accept();
+        int magic = accepted.read(ByteBuffer.allocate(4));
+        assertThat(magic).isEqualTo(4);
+        server.accept(accepted);
+        return link;
     }
 
     @Test
@@ -112,5 +128,62 @@ class LinkServerTest {
     void reportsNoFailureWhileClosing() throws Exception {
         assertThat(hears(Link.Kind.APPEND_ENTRIES, true)).isEqualTo("closed");
         assertThat(hears(Link.Kind.INSTALL_SNAPSHOT, true)).isEqualTo("closed");
+    }
+
+    /** Runs the action for each stream and linearizable read. */
+    private static RpcService.Handler withoutQuorum(Runnable block) {
+        ReplyBuffers buffers = noCalls().replyBuffers();
+        return (RpcService.Handler) Proxy.newProxyInstance(
+                LinkServerTest.class.getClassLoader(),
+                new Class<?>[] {RpcService.Handler.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "replyBuffers" -> buffers;
+                    case "traces" -> Traces.none();
+                    case "answer", "stream" -> {
+                        if (!(arguments[0] instanceof Request.Read read) || read.level() == ReadLevel.LINEARIZABLE) {
+                            block.run();
+                        }
+                        yield CompletableFuture.completedFuture(new Response.Done());
+                    }
+                    default -> null;
+                });
+    }
+
+    private static void send(Link link, int firstId, int count, Request request) throws IOException {
+        for (int i = 0; i < count; i++) {
+            assertThat(link.send(Link.Kind.CALL, (long) firstId + i, RequestCodec.encode("c", request)))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void blockedRequestsAreBoundedAndDelayNoOtherKind() throws Exception {
+        AtomicInteger begun = new AtomicInteger();
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
+        RpcService.Handler handler = withoutQuorum(() -> {
+            begun.incrementAndGet();
+            release.join();
+        });
+        Leader client = new Leader();
+        Request read = new Request.Read(1, List.of(), ReadLevel.LINEARIZABLE, 0);
+        try (LinkServer server = serverOf(handler);
+                ServerSocketChannel listener = listen();
+                Link link = connect(server, listener, client)) {
+            send(link, 0, 300, read);
+            send(link, 300, 300, new Request.OpenStream(new Request.Subscribe(1), true, null, 1));
+            await().during(Duration.ofMillis(100)).until(() -> begun.get() == 2 * 256);
+
+            int accepted = 256 + 16_384;
+            send(link, 600, accepted - 300 + 1, read);
+            assertThat(client.heard.take()).contains("too many requests");
+            send(link, 20_000, 1, new Request.Read(1, List.of(), ReadLevel.EVENTUAL, 0));
+            assertThat(client.heard.take()).startsWith("ANSWER").doesNotContain("too many requests");
+
+            release.complete(true);
+            await().until(() -> client.heard.size() == accepted && begun.get() == accepted + 300);
+        } finally {
+            release.complete(true);
+        }
     }
 }
