@@ -420,7 +420,8 @@ final class MembershipSimulation {
         network.members.forEach(member -> member.isPaused = false);
         wanted().forEach(host -> start(host, true));
         boolean hasRecovered = false;
-        for (int round = 0; round < 8; round++) {
+        int rounds = 8;
+        for (int round = 0; round < rounds; round++) {
             if (awaitReady()) {
                 return;
             }
@@ -433,6 +434,9 @@ final class MembershipSimulation {
                         host -> !failing.contains(host) || !host.problem().isEmpty());
             }
             network.note(this::state);
+            if (failing.stream().anyMatch(host -> host.problem().contains("for the first time"))) {
+                rounds = Math.min(rounds + 1, 40); // slow members get minutes before a recovery is advised
+            }
             boolean serves = network.members.stream().anyMatch(member -> member.leads);
             SimulatedHost advising = failing.stream()
                     .filter(host -> host.problem().contains("members recover"))
