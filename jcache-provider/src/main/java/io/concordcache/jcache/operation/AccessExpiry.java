@@ -12,6 +12,8 @@ import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.log.Causes;
+import io.concordcache.raft.log.LimitedExecutor;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +59,7 @@ public final class AccessExpiry {
     public AccessExpiry(CacheClient client, ExpiryEvaluator expiry, Executor executor) {
         this.client = client;
         this.expiry = expiry;
-        this.executor = executor;
+        this.executor = new LimitedExecutor(executor, 8, Duration.ofSeconds(1));
         this.batcher = new ExtensionBatcher(client, expiry, executor, System::nanoTime);
         if (expiry.expiresOnAccess() && expiry.currentRule() != null) {
             batcher.checkLevel();
