@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -473,12 +474,14 @@ final class CacheData {
         selected.forEach(key -> remove(key, stamp, changes));
     }
 
-    boolean passes(WriteCheck check) {
+    boolean passes(WriteCheck check, Predicate<Bytes> isOwn) {
         if (guard == null) {
             return check.since() > info.id();
         }
         Bytes key = check.slot().key();
-        return check.isPrefix() ? guard.acceptsAll(key, check.since()) : guard.accepts(key, check.since());
+        return check.isPrefix()
+                ? guard.acceptsAll(key, check.since(), isOwn)
+                : guard.accepts(key, check.since(), isOwn);
     }
 
     /** Returns whether only the key's one lock holder can have changed it. */

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -268,15 +269,16 @@ final class PutFromLoadValidator {
         return writes.isEmpty() || stamp > Collections.max(writes);
     }
 
-    /** Returns whether a load of the key would be accepted. */
-    boolean accepts(Bytes key, long began) {
-        return !isHeld(key) && isNewer(key, began);
+    /** Returns whether a load of the key would be accepted without the asking transaction's own locks on keys. */
+    boolean accepts(Bytes key, long began, Predicate<Bytes> isOwn) {
+        return holds(key) == (isOwn.test(key) ? 1 : 0) && isNewer(key, began);
     }
 
-    /** Returns whether the loads of all keys with the prefix would be accepted. */
-    boolean acceptsAll(Bytes prefix, long began) {
-        return accepts(prefix, began)
-                && Prefixes.under(held, prefix).isEmpty()
+    /** The same for all keys with the prefix. */
+    boolean acceptsAll(Bytes prefix, long began, Predicate<Bytes> isOwn) {
+        return accepts(prefix, began, isOwn)
+                && Prefixes.under(held, prefix).entrySet().stream()
+                        .allMatch(each -> each.getValue().holders == 1 && isOwn.test(each.getKey()))
                 && Prefixes.under(prefixHolders, prefix).isEmpty()
                 && isAfterAll(began, Prefixes.under(prefixFloors, prefix).values())
                 && (began > newestWrite

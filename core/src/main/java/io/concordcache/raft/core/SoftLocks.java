@@ -144,7 +144,7 @@ final class SoftLocks {
                         .allMatch(check -> state.exists(check.slot().cacheId()))) {
             return Outcome.NO_CACHE;
         }
-        Bytes failed = failedChecks(request.checks());
+        Bytes failed = failedChecks(request.checks(), locks.get(request.id()));
         Lock lock = renew(request.id(), request.ttlMillis(), stamp);
         for (Slot slot : request.slots()) {
             CacheData cache = state.data(slot.cacheId());
@@ -168,13 +168,18 @@ final class SoftLocks {
         return new Outcome(Outcome.Status.HELD, 0, failed, stamp);
     }
 
-    private @Nullable Bytes failedChecks(List<WriteCheck> checks) {
+    private @Nullable Bytes failedChecks(List<WriteCheck> checks, @Nullable Lock own) {
         BitSet failed = new BitSet();
         for (int i = 0; i < checks.size(); i++) {
             WriteCheck check = checks.get(i);
             failed.set(
                     i,
-                    !Objects.requireNonNull(state.data(check.slot().cacheId())).passes(check));
+                    !Objects.requireNonNull(state.data(check.slot().cacheId()))
+                            .passes(
+                                    check,
+                                    key -> own != null
+                                            && own.slots.contains(
+                                                    new Slot(check.slot().cacheId(), key))));
         }
         return failed.isEmpty() ? null : Bytes.wrap(failed.toByteArray());
     }

@@ -36,7 +36,8 @@ class ExactExpiryTest {
         client.clock += 1_000;
         client.put(cache, "k", "later");
         Mutation extend = new Mutation.Extend(Expiry.BY_RULE, 1_000, 0);
-        return client.write(cache, "k", new Condition.NotRemoved(version, 5_000), extend).held();
+        return client.write(cache, "k", new Condition.NotRemoved(version, 5_000), extend)
+                .held();
     }
 
     @ParameterizedTest
@@ -75,7 +76,9 @@ class ExactExpiryTest {
         evict("k");
         assertThat(client.machine.state().history().view()).hasSize(generations);
         Mutation load = new Mutation.Put(bytes("v"), Expiry.BY_RULE);
-        assertThat(client.write(cache, "k", new Condition.AbsentSince(version), load).held()).isTrue();
+        assertThat(client.write(cache, "k", new Condition.AbsentSince(version), load)
+                        .held())
+                .isTrue();
     }
 
     @ParameterizedTest
@@ -92,7 +95,8 @@ class ExactExpiryTest {
             CacheInfo info = home.shards().describe(0).partitions().get(0).info();
             added.one(new Command.Sharding(new ShardCommand.Define(1, info, 10, 1_000)));
             for (SingleClientDriver shard : List.of(client, added)) {
-                CacheState restored = GuardedLoadTest.copy(shard.machine, directory).state();
+                CacheState restored =
+                        GuardedLoadTest.copy(shard.machine, directory).state();
                 assertThat(restored.cache(id)).isEqualTo(shard.machine.state().cache(id));
                 assertThat(restored.cache(id).definition().expiry())
                         .isEqualTo(restored.level() == 4 ? next.expiry() : ExpiryRule.ETERNAL);

@@ -213,4 +213,12 @@ class PrefixLockTest {
         client.one(new Command.DestroyCache(cache));
         assertThat(lockPrefix(FIRST, "a", ALL).status()).isEqualTo(Status.NO_CACHE);
     }
+
+    @Test
+    void aCheckDisregardsOnlyTheKeysOfItsOwnLock() {
+        check(List.of(slot("a1"), slot("b1")), List.of());
+        client.one(new Command.SoftLock(FIRST, TTL, List.of(slot("b1")), List.of()));
+
+        assertThat(failing(now(), "a1", "a*", "b1", "b*")).containsExactly("b1", "b*");
+    }
 }

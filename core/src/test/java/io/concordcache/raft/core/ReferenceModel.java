@@ -232,7 +232,7 @@ final class ReferenceModel {
     }
 
     /** For a prefix, tries all keys and prefixes that were ever locked or written. */
-    private boolean fails(WriteCheck check) {
+    private boolean fails(Soft own, WriteCheck check) {
         long id = check.slot().cacheId();
         List<Slot> tried = new ArrayList<>(List.of(check.slot()));
         if (check.isPrefix()) {
@@ -243,7 +243,9 @@ final class ReferenceModel {
         }
         return tried.stream()
                 .filter(slot -> covers(check.slot(), slot))
-                .anyMatch(slot -> holders(slot) > 0 || isCovered(slot) || check.since() <= lastWrite(slot));
+                .anyMatch(slot -> holders(slot) > (own != null && own.slots().contains(slot) ? 1 : 0)
+                        || isCovered(slot)
+                        || check.since() <= lastWrite(slot));
     }
 
     private void lockPrefix(Soft holder, PrefixLock lock) {
@@ -278,7 +280,7 @@ final class ReferenceModel {
         }
         BitSet failed = new BitSet();
         for (int i = 0; i < lock.checks().size(); i++) {
-            failed.set(i, fails(lock.checks().get(i)));
+            failed.set(i, fails(soft.get(lock.id()), lock.checks().get(i)));
         }
         Soft before = soft.getOrDefault(lock.id(), new Soft(0, 0, Set.of(), Set.of(), Set.of()));
         Soft now = new Soft(
