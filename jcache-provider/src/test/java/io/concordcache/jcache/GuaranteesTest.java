@@ -275,7 +275,11 @@ class GuaranteesTest {
                 TreeMap<String, String> attributes = new TreeMap<>(now.attributes());
                 attributes.put(ExpiryAttribute.NAME, ExpiryAttribute.BY_RULE);
                 return new CacheDefinition(
-                        name, new ExpiryRule(idle, idle, Expiry.UNCHANGED), now.maxEntries(), now.maxBytes(), attributes);
+                        name,
+                        new ExpiryRule(idle, idle, Expiry.UNCHANGED),
+                        now.maxEntries(),
+                        now.maxBytes(),
+                        attributes);
             }
             ExpiryRule rule = now.expiry();
             ExpiryRule next = new ExpiryRule(alter(rule.onCreation()), alter(rule.onAccess()), alter(rule.onUpdate()));

@@ -364,7 +364,8 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
                     return ResponseMapper.toAppendResult(response, failure);
                 })
                 .thenCompose(logged -> {
-                    if (reads.recordWrite(generation, logged.index(), logged.applied().outcomes())) {
+                    if (reads.recordWrite(
+                            generation, logged.index(), logged.applied().outcomes())) {
                         return feeds.awaitDelivery(logged.index(), awaited).thenApply(heard -> logged.applied(commit));
                     }
                     if (logged.applied().result() == Applied.Result.CLIENT_UNKNOWN) {
@@ -610,6 +611,11 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     public boolean checkLost(long cacheId, long rollbacksBefore, List<CacheInfo> remaining) {
         return servers.log().hasUndone(cacheId, rollbacksBefore)
                 || (!servers.log().hasEpochs() && CacheStore.super.checkLost(cacheId, rollbacksBefore, remaining));
+    }
+
+    @Override
+    public boolean isClustered() {
+        return true;
     }
 
     @Override

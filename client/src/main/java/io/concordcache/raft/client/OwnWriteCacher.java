@@ -50,7 +50,11 @@ final class OwnWriteCacher {
      * @param call sends a request to this member
      */
     CompletableFuture<Response> append(
-            long generation, Member asked, LogEntry entry, Request request, Function<Request, CompletableFuture<Response>> call) {
+            long generation,
+            Member asked,
+            LogEntry entry,
+            Request request,
+            Function<Request, CompletableFuture<Response>> call) {
         boolean isReading = lease.nearCache().isLeasedAt(System.nanoTime() - READING_NANOS)
                 && lease.canRevalidateAt(servers.current());
         Map<LeasedCache, List<Written>> values = isReading ? admitted(entry.commands()) : Map.of();
@@ -112,7 +116,10 @@ final class OwnWriteCacher {
     }
 
     private Response onResponse(
-            long generation, Map<LeasedCache, List<Written>> values, List<Request.ConditionalRead> sent, Response response) {
+            long generation,
+            Map<LeasedCache, List<Written>> values,
+            List<Request.ConditionalRead> sent,
+            Response response) {
         if (generation != servers.logGeneration()) { // the new log may reuse the versions for other values
             return response instanceof Response.AppendedAndRead both ? both.appended() : response;
         }

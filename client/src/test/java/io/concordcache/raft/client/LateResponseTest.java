@@ -111,7 +111,8 @@ class LateResponseTest {
             return new Response.Appended(new Applied(Applied.Result.APPLIED, outcomes, List.of()), log, 1);
         } else if (request instanceof Request.Shard) {
             return new Response.Shard(
-                    new ShardState(ShardIdentity.NONE, List.of(), Epochs.LEVEL, 0, log, log, ShardState.Details.NONE), log);
+                    new ShardState(ShardIdentity.NONE, List.of(), Epochs.LEVEL, 0, log, log, ShardState.Details.NONE),
+                    log);
         } else if (request instanceof Request.Caches) {
             return new Response.CacheList(List.of(), log, log);
         } else if (request instanceof Request.Probe) {

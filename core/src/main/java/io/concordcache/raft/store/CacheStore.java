@@ -201,6 +201,11 @@ public interface CacheStore extends AutoCloseable {
         return false;
     }
 
+    /** Returns whether this store is a client or a member of a cluster, so that calls may wait for the network. Does not block. */
+    default boolean isClustered() {
+        return false;
+    }
+
     /**
      * Returns a number that grows whenever this node finds that the store may have lost writes that it had seen. Versions and timestamps
      * are comparable only while it stays the same, as it does through restarts and failovers that lose nothing.

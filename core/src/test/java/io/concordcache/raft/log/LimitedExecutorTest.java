@@ -26,7 +26,8 @@ class LimitedExecutorTest {
                 });
             }
             await().during(Duration.ofMillis(1300)).until(() -> begun.get() == 256);
-            await().untilAsserted(() -> assertThat(log.all()).singleElement().asString().contains("All 256 threads"));
+            await().untilAsserted(() ->
+                    assertThat(log.all()).singleElement().asString().contains("All 256 threads"));
         } finally {
             release.complete(true);
         }

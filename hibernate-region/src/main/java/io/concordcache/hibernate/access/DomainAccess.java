@@ -320,7 +320,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     /** Locks the key of a new row, which no tenant has cached. */
-    final void lockNew(SharedSessionContractImplementor session, Object key) {
+    public final void lockNew(SharedSessionContractImplementor session, Object key) {
         TransactionSync transaction = TransactionSync.of(session);
         if (cachesWrites()
                 && isCacheable(key)

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param lockTimeout the time after which a soft lock expires, in case its holder has crashed; loads are rejected for
  *     the same time again. If too short, a transaction that takes longer from flush to commit is rolled back. If too
  *     long, a crashed transaction's rows stay uncached for that long. 1 s to 1 h, default 60 s
+ * @param awaitUnlock false to let a commit return before its new state is cached; true by default
  * @param outboxPoll how often a node polls the outbox under {@link LockFailurePolicy#OUTBOX}. 50 ms to 1 m, default 1 s
  * @param sqlChanges the invalidation of changes by plain SQL; off by default
  * @param namespace separates application versions that run side by side: values from another namespace are misses, but
@@ -65,6 +66,7 @@ public record RegionSettings(
         MissingRegion missingRegion,
         LockFailurePolicy onUnavailable,
         Duration lockTimeout,
+        boolean awaitUnlock,
         Duration outboxPoll,
         SqlChangeSettings sqlChanges,
         String namespace,
@@ -112,6 +114,7 @@ public record RegionSettings(
     private static final String MISSING_REGION = "missing-region";
     private static final String ON_UNAVAILABLE = "on-unavailable";
     private static final String LOCK_TIMEOUT = "lock-timeout";
+    private static final String AWAIT_UNLOCK = "await-unlock";
     private static final String OUTBOX_POLL = "outbox-poll";
     private static final String SQL_CHANGES = "sql-changes";
     public static final String SQL_CHANGES_NAME = PREFIX + SQL_CHANGES;
@@ -137,6 +140,7 @@ public record RegionSettings(
             MISSING_REGION,
             ON_UNAVAILABLE,
             LOCK_TIMEOUT,
+            AWAIT_UNLOCK,
             OUTBOX_POLL,
             SQL_CHANGES,
             SQL_CHANGES_TABLES,
@@ -192,6 +196,7 @@ public record RegionSettings(
                 parseEnum(ours, MISSING_REGION, MissingRegion.CREATE),
                 parseEnum(ours, ON_UNAVAILABLE, LockFailurePolicy.FAIL),
                 parse(ours, LOCK_TIMEOUT, Duration.ofSeconds(60), between(SHORTEST_LOCK, LONGEST_LOCK), "1s to 1h"),
+                parse(ours, AWAIT_UNLOCK, true, RegionSettings::parseBoolean, "true or false"),
                 parse(ours, OUTBOX_POLL, Duration.ofSeconds(1), between(SHORTEST_POLL, LONGEST_POLL), "50ms to 1m"),
                 parseSqlChanges(ours),
                 parse(ours, NAMESPACE, "", Function.identity(), "a word"),

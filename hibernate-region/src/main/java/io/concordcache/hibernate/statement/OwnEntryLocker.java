@@ -58,6 +58,11 @@ final class OwnEntryLocker {
         if (!(session instanceof EventSource) && mutation.type() != MutationType.INSERT) {
             DomainAccess.of(session.getFactory(), role).lock(session, key.get());
         }
+        if (mutation.type() == MutationType.INSERT
+                && write.locks().isDeferred()
+                && isCachedUnderKnownId(session, entity, instance)) {
+            DomainAccess.of(session.getFactory(), role).lockNew(session, key.get());
+        }
         if (entity.isVersioned() && mutation.type() != MutationType.INSERT) {
             recordVersion(write, entity, instance, key.get());
         }
@@ -66,6 +71,16 @@ final class OwnEntryLocker {
             discardFillIfDeleted(write, instance, key.get());
         }
         return true;
+    }
+
+    /** Hibernate locks such a new row after the statement, which is too late for an early lock. */
+    private static boolean isCachedUnderKnownId(
+            SharedSessionContractImplementor session, EntityPersister entity, Object instance) {
+        return entity.canWriteToCache()
+                && !entity.isCacheInvalidationRequired()
+                && session.getCacheMode().isPutEnabled()
+                && !entity.isIdentifierAssignedByInsert()
+                && entity.getIdentifier(instance, session) != null;
     }
 
     /** Hibernate reports the new version only with state to cache. A stateful session assigns it after the statement. */

@@ -75,7 +75,7 @@ public final class ChangeReplay {
                 store.locks().lock(builder.build(id, RoleClearer.LOCK_MILLIS, List.of()), new BitSet());
         if (result == LockClient.LockResult.YES) {
             cleared.forEach(role -> store.clearer().count(role, cause));
-            store.locks().unlock(id, List.of(), Map.of(), List.copyOf(spaces), Set.of());
+            store.locks().unlockAndWait(new LockClient.Unlock(id, List.of(), Map.of(), List.copyOf(spaces), Set.of()));
         }
         return result;
     }

@@ -8,16 +8,19 @@ import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.hibernate.cache.CacheException;
 import org.slf4j.Logger;
@@ -34,6 +37,8 @@ public final class LockClient {
     private final RetryTimer timer;
     private final StoreFailures failures;
     private final Repairs repairs;
+    private final PendingUnlocks pending;
+    private final CommitPredictor predictor = new CommitPredictor();
 
     LockClient(CacheStore store, RegionSettings settings, RetryTimer timer, StoreFailures failures, Repairs repairs) {
         this.store = store;
@@ -41,6 +46,11 @@ public final class LockClient {
         this.timer = timer;
         this.failures = failures;
         this.repairs = repairs;
+        this.pending = new PendingUnlocks(store);
+    }
+
+    public CommitPredictor predictor() {
+        return predictor;
     }
 
     /**
@@ -81,7 +91,12 @@ public final class LockClient {
 
     /** Releases a soft lock that may be held, without waiting. */
     public void abandon(LockId id) {
-        release(new Command.SoftUnlock(id, List.of(), List.of()), deadline(), Set.of());
+        var unused = release(new Command.SoftUnlock(id, List.of(), List.of()), deadline(), Set.of());
+    }
+
+    /** Releases a soft lock under which nothing was committed, without waiting. */
+    public void cancel(LockId id, List<Slot> marks) {
+        pending.add(release(new Command.SoftUnlock(id, List.of(), marks), deadline(), Set.of()));
     }
 
     /**
@@ -121,37 +136,85 @@ public final class LockClient {
     }
 
     /**
-     * Releases a soft lock and caches the written values, except those too large for the store. Waits up to the
-     * operation timeout, then retries in the background until the lock expires.
+     * What a transaction sends when it has completed.
      *
      * @param versions the lowest row version that the store should accept from a load
      * @param roles are cleared if the store has lost the lock, because others may then have cached the old state
      */
-    public void unlock(
-            LockId id, List<WrittenValue> written, Map<Slot, Long> versions, List<Slot> marks, Set<RoleHandle> roles) {
-        List<WrittenValue> largestFirst = new ArrayList<>(written);
-        largestFirst.sort(Comparator.comparingInt(WrittenValue::size).reversed());
-        long floorMillis = Math.max(
-                settings.lockTimeout().toMillis(),
-                settings.visibility().replicaLag().toMillis());
-        List<Command.VersionFloor> floors = new ArrayList<>();
-        versions.forEach((slot, version) -> floors.add(new Command.VersionFloor(slot, version, floorMillis)));
+    public record Unlock(
+            LockId id, List<WrittenValue> written, Map<Slot, Long> versions, List<Slot> marks, Set<RoleHandle> roles) {}
+
+    /** As {@link #unlockAndWait}, but waits only where the settings require it. A locked key is a miss, so a late unlock is safe. */
+    public void unlock(Unlock unlock) {
+        if (settings.awaitUnlock() && (!store.isClustered() || !unlock.written.isEmpty())) {
+            unlockAndWait(unlock);
+            return;
+        }
+        List<Command.VersionFloor> floors = floorsOf(unlock);
+        List<Command.Fill> fills =
+                unlock.written.stream().map(WrittenValue::fill).toList();
+        pending.add(store.submit(new Command.SoftUnlock(unlock.id, fills, unlock.marks, floors))
+                .thenAccept(outcomes -> {
+                    if (!outcomes.get(0).held()) {
+                        repairs.clearLater.accept(unlock.roles);
+                    }
+                })
+                .exceptionallyComposeAsync(
+                        failure -> {
+                            if (Causes.of(failure) instanceof RequestRejectedException) {
+                                unlockWithinLimits(unlock);
+                            } else {
+                                retry(unlock, floors, Causes.of(failure));
+                            }
+                            return CompletableFuture.completedFuture(null);
+                        },
+                        task -> {
+                            var unused = timer.schedule(task, Duration.ZERO);
+                        }));
+    }
+
+    /**
+     * Releases a soft lock and caches the written values, except those too large for the store. Waits up to the operation timeout, then retries in
+     * the background until the lock expires.
+     */
+    public void unlockAndWait(Unlock unlock) {
         long began = System.nanoTime();
+        unlockWithinLimits(unlock);
+        unlock.roles.stream().map(RoleHandle::region).distinct().forEach(region -> region.recordWaitSince(began));
+    }
+
+    private void unlockWithinLimits(Unlock unlock) {
+        List<WrittenValue> largestFirst = new ArrayList<>(unlock.written);
+        largestFirst.sort(Comparator.comparingInt(WrittenValue::size).reversed());
+        List<Command.VersionFloor> floors = floorsOf(unlock);
         try {
-            while (!tryUnlock(id, largestFirst, floors, marks, roles)) {
+            while (!tryUnlock(unlock.id, largestFirst, floors, unlock.marks, unlock.roles)) {
                 if (largestFirst.isEmpty()) {
-                    floors.clear();
+                    floors = List.of();
                 } else {
                     largestFirst.remove(0);
                 }
             }
         } catch (StoreException e) {
-            LOG.warn(
-                    "Releasing a soft lock failed; retrying, and reading the locked entries from the database meanwhile: {}",
-                    e.getMessage());
-            release(new Command.SoftUnlock(id, List.of(), marks, List.copyOf(floors)), deadline(), roles);
+            retry(unlock, floors, e);
         }
-        roles.stream().map(RoleHandle::region).distinct().forEach(region -> region.recordWaitSince(began));
+    }
+
+    private List<Command.VersionFloor> floorsOf(Unlock unlock) {
+        long millis = Math.max(
+                settings.lockTimeout().toMillis(),
+                settings.visibility().replicaLag().toMillis());
+        return unlock.versions.entrySet().stream()
+                .map(each -> new Command.VersionFloor(each.getKey(), each.getValue(), millis))
+                .toList();
+    }
+
+    private void retry(Unlock unlock, List<Command.VersionFloor> floors, Throwable failure) {
+        LOG.warn(
+                "Releasing a soft lock failed; retrying, and reading the locked entries from the database meanwhile: {}",
+                failure.getMessage());
+        var unused =
+                release(new Command.SoftUnlock(unlock.id, List.of(), unlock.marks, floors), deadline(), unlock.roles);
     }
 
     /** Returns false if the caller should retry without the first value or, if there is none, without the floors. */
@@ -163,7 +226,7 @@ public final class LockClient {
             Set<RoleHandle> roles) {
         try {
             Outcome outcome = store.execute(new Command.SoftUnlock(
-                    id, written.stream().map(WrittenValue::fill).toList(), marks, List.copyOf(floors)));
+                    id, written.stream().map(WrittenValue::fill).toList(), marks, floors));
             if (outcome.status() != Outcome.Status.HELD) {
                 repairs.clear.accept(roles);
             }
@@ -187,13 +250,23 @@ public final class LockClient {
         }
     }
 
-    private void release(Command.SoftUnlock unlock, long deadline, Set<RoleHandle> roles) {
-        var unused = store.submit(unlock).whenComplete((outcomes, failure) -> {
+    /** The result completes after the first attempt. */
+    private CompletableFuture<?> release(Command.SoftUnlock unlock, long deadline, Set<RoleHandle> roles) {
+        return store.submit(unlock).whenComplete((outcomes, failure) -> {
             if (failure != null && System.nanoTime() - deadline < 0) {
-                var unusedToo = timer.schedule(() -> release(unlock, deadline, roles), RetryTimer.RETRY_DELAY);
+                var unusedToo = timer.schedule(
+                        () -> {
+                            var unused = release(unlock, deadline, roles);
+                        },
+                        RetryTimer.RETRY_DELAY);
             } else if (failure != null || outcomes.get(0).status() != Outcome.Status.HELD) {
                 repairs.clearLater.accept(roles);
             }
         });
+    }
+
+    /** Waits for the pending unlocks, up to the operation timeout. */
+    void close() {
+        pending.close();
     }
 }

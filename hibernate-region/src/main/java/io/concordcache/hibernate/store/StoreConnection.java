@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -315,6 +316,20 @@ public final class StoreConnection implements AutoCloseable {
         var unused = timer.schedule(task, Duration.ZERO);
     }
 
+    /** The same after a delay. */
+    public Future<?> runLater(Runnable task, Duration delay) {
+        return timer.schedule(task, delay);
+    }
+
+    /** As {@link #now}, but after this thread's pending unlocks, which would make the store reject the transaction's loads. */
+    public long nowAfterOwnUnlocks() {
+        CompletableFuture<?> unlocks = PendingUnlocks.takeOwn();
+        if (unlocks != null) {
+            BestEffort.await(unlocks);
+        }
+        return now();
+    }
+
     public LoadQueue loads() {
         return loads;
     }
@@ -415,6 +430,7 @@ public final class StoreConnection implements AutoCloseable {
     @Override
     public void close() {
         loads.flush();
+        locks.close();
         outages.close();
         Outbox written = outbox();
         if (written != null) {

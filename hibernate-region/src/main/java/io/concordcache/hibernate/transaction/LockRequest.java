@@ -8,6 +8,8 @@ import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.core.Slot;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -26,6 +28,29 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
         Set<RoleHandle> roles = new LinkedHashSet<>(roleLocks.keySet());
         keys.forEach(target -> roles.add(target.role()));
         return roles;
+    }
+
+    boolean hasOnlyKeys() {
+        return roleLocks.isEmpty() && checks.isEmpty();
+    }
+
+    /** Returns the query spaces, whose timestamps the unlock advances. */
+    List<Slot> marks() {
+        return keys.stream()
+                .filter(key -> key.region().isTimestamps() && key.region().isOpen())
+                .map(LockTarget::slot)
+                .toList();
+    }
+
+    /** Splits the keys. The last request has the rest. */
+    List<LockRequest> split(int maxKeys) {
+        List<LockRequest> parts = new ArrayList<>();
+        int from = 0;
+        for (; keys.size() - from > maxKeys; from += maxKeys) {
+            parts.add(new LockRequest(keys.subList(from, from + maxKeys), Map.of(), List.of()));
+        }
+        parts.add(new LockRequest(keys.subList(from, keys.size()), roleLocks, checks));
+        return parts;
     }
 
     List<RegionHandle> regions() {
@@ -88,7 +113,7 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
     private LockClient.LockResult send(StoreConnection store, LockId id, long timeoutMillis, BitSet failed) {
         boolean hasPrefixLocks = store.clearer().hasPrefixLocks();
         LockBuilder builder = new LockBuilder(hasPrefixLocks);
-        keys.forEach(target -> builder.addKey(target.region().slot(target.key())));
+        keys.forEach(target -> builder.addKey(target.slot()));
         roleLocks.forEach((role, lock) -> builder.addRole(role.region().cacheId(), role, lock));
         failed.set(0, checks.size(), !hasPrefixLocks);
         return store.locks()

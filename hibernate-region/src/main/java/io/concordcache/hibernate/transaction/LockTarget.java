@@ -3,6 +3,7 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Slot;
 
 /** A key, marker or query space. */
 record LockTarget(RoleHandle role, Bytes key) {
@@ -12,5 +13,9 @@ record LockTarget(RoleHandle role, Bytes key) {
 
     RegionHandle region() {
         return role.region();
+    }
+
+    Slot slot() {
+        return region().slot(key);
     }
 }

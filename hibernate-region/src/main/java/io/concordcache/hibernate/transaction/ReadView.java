@@ -77,7 +77,7 @@ public final class ReadView {
 
     /** Returns the timestamp of a transaction that begins now, and may continue an implicit one. */
     long startTimestamp() {
-        return isImplicit && isolation.mayHaveSnapshot() ? horizon : store.now();
+        return isImplicit && isolation.mayHaveSnapshot() ? horizon : store.nowAfterOwnUnlocks();
     }
 
     void onJoin(long began) {

@@ -14,11 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /** What has happened on a session's JDBC connection in the current transaction. Confined to the session's thread. */
 public final class SessionConnection {
+    private static final Pattern DML = Pattern.compile("(?i)(?:insert|update|delete|merge|with)\\b");
     private static final Pattern SET = Pattern.compile("(?i)set\\b");
     private static final Pattern SAVEPOINT = Pattern.compile("(?i)(?:savepoint|save|rollback)\\b");
 
     private final SharedSessionContractImplementor session;
     private final ReadView view;
+    private final CommitBarrier barrier;
     private final Runnable onExposure;
     private boolean isExposed;
 
@@ -34,8 +36,13 @@ public final class SessionConnection {
     /** @param onExposure runs each time that the application takes the connection */
     SessionConnection(SharedSessionContractImplementor session, ReadView view, Runnable onExposure) {
         this.view = view;
+        this.barrier = new CommitBarrier(session);
         this.session = session;
         this.onExposure = onExposure;
+    }
+
+    CommitBarrier barrier() {
+        return barrier;
     }
 
     public ReadView view() {
@@ -50,6 +57,9 @@ public final class SessionConnection {
     /** Precedes an HQL, criteria or native statement that is no query. */
     public void beforeBulkStatement(String sql) {
         String statement = (sql.startsWith("/*") ? sql.substring(sql.indexOf("*/") + 2) : sql).stripLeading();
+        if (!DML.matcher(statement).lookingAt()) {
+            barrier.close(); // DDL and procedures may commit
+        }
         view.isolation().onNativeStatement(statement);
         mayHaveNewSettings |= SET.matcher(statement).lookingAt();
         if (SAVEPOINT.matcher(statement).lookingAt()) {
@@ -155,6 +165,7 @@ public final class SessionConnection {
         isExposed = true;
 
         onExposure.run();
+        barrier.close();
     }
 
     /** Returns whether the application has the connection. It may then change rows, or roll a flush back, without Hibernate's knowledge. */
@@ -182,6 +193,7 @@ public final class SessionConnection {
     void afterCompletion() {
         endImplicit();
         view.afterCompletion();
+        barrier.reset();
 
         driver = null;
         isExposed = false;

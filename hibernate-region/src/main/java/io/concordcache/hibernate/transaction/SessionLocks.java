@@ -2,6 +2,7 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.Callers;
 import io.concordcache.hibernate.store.ClearCause;
+import io.concordcache.hibernate.store.LockClient;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RoleHandle;
 import io.concordcache.hibernate.store.RoleLock;
@@ -32,8 +33,8 @@ public final class SessionLocks {
         /** No transaction is known. Each lock is acquired at once, and released after its change. */
         PER_CHANGE,
         /**
-         * The session is stateless or shares another's transaction, so Hibernate does not announce the commit. Each lock is acquired at once,
-         * and a registered synchronization releases them.
+         * The session is stateless or shares another's transaction, so Hibernate does not announce the commit. Locks wait for the
+         * {@link CommitBarrier} if that is open, and a registered synchronization releases them.
          */
         SYNCHRONIZED,
         /** The session owns its transaction. Locks matter only from the commit on, so one command acquires them all then. */
@@ -149,6 +150,7 @@ public final class SessionLocks {
     public Runnable lockForStatement(Runnable locking) {
         if (mode == Mode.DEFERRED) {
             locking.run();
+            beforeStatement();
             return () -> {};
         }
         if (isLeftOver()) {
@@ -156,7 +158,14 @@ public final class SessionLocks {
         }
         boolean wasIdle = !hasChanged();
         collect(locking);
+        beforeStatement();
         return wasIdle && mode == Mode.PER_CHANGE ? () -> complete(true) : () -> {};
+    }
+
+    private void beforeStatement() {
+        if (purpose == Purpose.WRITE) {
+            lock.beforeStatement();
+        }
     }
 
     /** Acquires the locks that {@code locking} requests, with one command at most. */
@@ -171,7 +180,7 @@ public final class SessionLocks {
         try {
             locking.run();
             if (!locks.keys().isEmpty() || !locks.roleLocks().isEmpty()) {
-                lock.acquireOrProceed(locks);
+                lock.acquireOrPostpone(locks, connection.get());
             }
             if (purpose == Purpose.WRITE || hasChanged()) {
                 registerForCompletion();
@@ -388,6 +397,7 @@ public final class SessionLocks {
 
     private void requestKey(LockTarget place) {
         if (mode == Mode.DEFERRED) {
+            lock.defer(place);
             connection.get().view().onFlush(place);
             return;
         }
@@ -396,7 +406,7 @@ public final class SessionLocks {
             return;
         }
         try {
-            lock.acquireOrProceed(new LockRequest(List.of(place), Map.of(), List.of()));
+            lock.acquireOrPostpone(new LockRequest(List.of(place), Map.of(), List.of()), connection.get());
         } catch (CacheException e) {
             revert(() -> {
                 items.remove(place);
@@ -501,16 +511,18 @@ public final class SessionLocks {
                 discardFillsSoFar();
             }
             roles.asMap().keySet().forEach(items::discardFills);
-            store.locks()
-                    .unlock(
-                            held,
-                            items.writtenValues(),
-                            store.clearer().hasPrefixLocks() ? items.writtenVersions() : Map.of(),
-                            spaces.stream()
-                                    .filter(place -> place.region().isOpen())
-                                    .map(place -> place.region().slot(place.key()))
-                                    .toList(),
-                            allLocks().roles());
+            LockRequest all = allLocks();
+            LockClient.Unlock unlock = new LockClient.Unlock(
+                    held,
+                    items.writtenValues(),
+                    store.clearer().hasPrefixLocks() ? items.writtenVersions() : Map.of(),
+                    all.marks(),
+                    all.roles());
+            if (lock.mayBeLost()) {
+                store.locks().unlockAndWait(unlock);
+            } else {
+                store.locks().unlock(unlock);
+            }
             roles.countClears();
         }
         lock.reset();

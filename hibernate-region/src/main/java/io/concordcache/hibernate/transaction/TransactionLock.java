@@ -2,13 +2,16 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.Outbox;
+import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.RegionRecovery;
 import io.concordcache.hibernate.store.RoleHandle;
+import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -18,10 +21,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Acquires one session's soft lock in the store, and applies the failure policy if it cannot. Confined to the session's thread. */
 final class TransactionLock {
+    /** A stateless session may change more rows than one command can lock within the operation timeout. */
+    private static final int KEYS_PER_COMMAND = 1_000;
+
     private final SharedSessionContractImplementor session;
     private final StoreConnection store;
     private final Supplier<LockRequest> allLocks;
     private final Consumer<RoleHandle> onCoarsened;
+    private final LockShape shape;
+    private @Nullable EarlyLock early;
+
+    /** Whether a {@link CommitBarrier} has yet to acquire the lock. */
+    private boolean isPostponed;
+
     private @Nullable LockId lock;
     /** The store's generation when the lock was first requested. */
     private long lockGeneration;
@@ -47,6 +59,71 @@ final class TransactionLock {
         this.store = store;
         this.allLocks = allLocks;
         this.onCoarsened = onCoarsened;
+        this.shape = new LockShape(store.locks().predictor());
+    }
+
+    /** Records a key that need not be locked before the commit. */
+    void defer(LockTarget key) {
+        shape.add(key);
+    }
+
+    /**
+     * Sends the lock without waiting, if the commit is likely to follow and to need nothing else. Checks must follow the statements, and a role is too
+     * much to lose to a rollback.
+     */
+    void beforeStatement() {
+        if (store.store().isClustered()
+                && shape.beforeStatement()
+                && early == null
+                && store.store().outage() == null) {
+            LockRequest all = allLocks.get();
+            if (all.hasOnlyKeys() && all.regions().stream().allMatch(RegionHandle::isOpen)) {
+                early = new EarlyLock(store, all, timeoutMillis());
+            }
+        }
+    }
+
+    /** Adds to the lock of a session whose commit Hibernate does not announce: at the barrier if possible, and otherwise now. */
+    void acquireOrPostpone(LockRequest request, SessionConnection connection) {
+        CommitBarrier barrier = connection.barrier();
+        if (barrier.isOpen()
+                && !needsRelease()
+                && session.isTransactionInProgress()
+                && !connection.isExposed()
+                && store.store().outage() == null
+                && (store.outbox() == null || barrier.isCommittedBy(session))) {
+            request.keys().forEach(this::defer);
+            request.keys().forEach(connection.view()::onFlush);
+            request.roleLocks().forEach((role, extent) -> {
+                if (RoleLock.ALL.equals(extent)) {
+                    connection.view().onFlush(FlushedKeys.allOf(role));
+                }
+            });
+            if (!isPostponed) {
+                isPostponed = true;
+                barrier.postpone(this::acquirePostponed);
+            }
+        } else if (isPostponed) {
+            acquirePostponed();
+        } else {
+            acquireOrProceed(request);
+        }
+    }
+
+    private void acquirePostponed() {
+        if (isPostponed) {
+            for (LockRequest part : allLocks.get().split(KEYS_PER_COMMAND)) {
+                if (unlocked == null) {
+                    acquireOrProceed(part);
+                }
+            }
+            isPostponed = false;
+        }
+    }
+
+    /** Returns whether the store may have lost the lock, which only the unlock's outcome tells. */
+    boolean mayBeLost() {
+        return lockGeneration != store.generation() || isHalfExpired();
     }
 
     /** Returns whether there is a lock or an unlocked write to complete. */
@@ -71,8 +148,9 @@ final class TransactionLock {
     /** Locks for a transaction that has changed nothing, and therefore commits in any case. Returns false if that fails. */
     boolean tryAcquire() {
         LockId id = store.newLockId();
+        markFirstRequest();
         try {
-            acquire(id, allLocks.get());
+            acquire(id, allLocks.get(), null);
             lock = id;
             return true;
         } catch (StoreException e) {
@@ -95,17 +173,19 @@ final class TransactionLock {
             return request.checks();
         }
         boolean isFirst = lock == null;
-        LockId id = lock == null ? store.newLockId() : lock;
+        shape.finish(request.hasOnlyKeys());
+        EarlyLock sent = early != null && early.claim() ? early : null;
+        early = null;
+        LockId id = sent != null ? sent.id() : Objects.requireNonNullElseGet(lock, store::newLockId);
         lock = id;
         if (isFirst) {
-            lockGeneration = store.generation();
-            lockedAtNanos = System.nanoTime();
+            markFirstRequest();
         }
         try {
-            List<ConflictCheck> failed = acquire(id, request);
+            List<ConflictCheck> failed = acquire(id, request, sent);
             long generation = store.generation();
             if (!isFirst && generation != lockGeneration) {
-                acquire(id, allLocks.get()); // a restarted store knows only the keys of the last request
+                acquire(id, allLocks.get(), null); // a restarted store knows only the keys of the last request
                 lockGeneration = generation;
             }
             return failed;
@@ -113,7 +193,7 @@ final class TransactionLock {
             if (isFirst) {
                 lock = null;
                 // In an outage every writer gets here at once, so retry the release only if the lock may be held.
-                if (!(e instanceof StoreUnavailableException)) {
+                if (sent != null || !(e instanceof StoreUnavailableException)) {
                     store.locks().abandon(id);
                 }
             }
@@ -127,10 +207,17 @@ final class TransactionLock {
         }
     }
 
-    private List<ConflictCheck> acquire(LockId id, LockRequest request) {
+    private void markFirstRequest() {
+        lockGeneration = store.generation();
+        lockedAtNanos = System.nanoTime();
+    }
+
+    private List<ConflictCheck> acquire(LockId id, LockRequest request, @Nullable EarlyLock sent) {
         long began = System.nanoTime();
         try {
-            return request.acquire(store, id, timeoutMillis(), onCoarsened);
+            return sent != null && sent.satisfies(request)
+                    ? List.of()
+                    : request.acquire(store, id, timeoutMillis(), onCoarsened);
         } finally {
             request.regions().forEach(region -> region.recordWaitSince(began));
         }
@@ -159,6 +246,12 @@ final class TransactionLock {
 
     /** Completes an unlocked write, and forgets the lock, which the caller has released. */
     void reset() {
+        shape.finish(false);
+        isPostponed = false;
+        if (early != null) {
+            early.release();
+            early = null;
+        }
         if (unlocked != null) {
             unlocked.complete();
         }

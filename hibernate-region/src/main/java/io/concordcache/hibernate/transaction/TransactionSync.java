@@ -30,7 +30,7 @@ public final class TransactionSync implements CacheTransactionSynchronization {
         this.session = session;
 
         this.jtaTransactions = jtaTransactions;
-        own = new SharedTransaction<>(store.now());
+        own = new SharedTransaction<>(store.nowAfterOwnUnlocks());
         locks = new SessionLocks(session, store, this::shared, this::connection);
         connection = new SessionConnection(
                 session,
@@ -116,12 +116,14 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     public void transactionJoined() {
         reads.reset();
         locks.onJoin();
+        connection.barrier().onJoin();
         own = jtaTransactions.join(session, connection.view()::startTimestamp);
         connection.view().onJoin(own.startTimestamp());
     }
 
     @Override
     public void transactionCompleting() {
+        connection.barrier().close();
         reads.beforeCompletion();
         locks.beforeCompletion();
     }

@@ -13,6 +13,7 @@ import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.log.LimitedExecutor;
+import io.concordcache.raft.node.ExitHook;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A far deadline is left to the {@link ExtensionBatcher}. A near one is also touched at once, which makes near caches reread it. A custom
  * policy always touches, because only a current deadline shows whether its next TTL is a shorter one.
  */
-public final class AccessExpiry {
+public final class AccessExpiry implements ExitHook.Task {
     /** A deadline is near within this time, or half the TTL if that is less. Longer than a failover. */
     private static final long NEAR_MILLIS = 30_000;
 
@@ -221,7 +222,8 @@ public final class AccessExpiry {
     }
 
     /** Sends the deferred extensions. The result waits for them and for those in flight, up to the operation timeout from now. */
-    Runnable finish() {
+    @Override
+    public Runnable finish() {
         isFinished = true;
         long deadline = System.nanoTime() + client.store().operationTimeout().toNanos();
         List<CountDownLatch> pending = new ArrayList<>(List.of(completionOf(batcher.close())));

@@ -86,7 +86,8 @@ class CallSchedulerTest {
         CallScheduler second = new CallScheduler("second", shared, timeout, () -> false);
         CompletableFuture<Boolean> allQueued = new CompletableFuture<>();
         Supplier<Boolean> inner = () -> callBack(first, () -> true).join();
-        Supplier<Boolean> outer = () -> allQueued.join() && callBack(second, inner).join();
+        Supplier<Boolean> outer =
+                () -> allQueued.join() && callBack(second, inner).join();
 
         var calls = Stream.generate(() -> callBack(first, outer)).limit(300).toList();
         allQueued.complete(true);

@@ -31,7 +31,8 @@ class PolicyPutsTest {
         if (level > FeatureLevel.INITIAL) {
             store.execute(new Command.SetLevel(level));
         }
-        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("c"))).afterVersion();
+        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("c")))
+                .afterVersion();
         Command other = new Command.Write(cache, KEY, Condition.ANY, new Mutation.Put(KEY, new Expiry(otherTtl)));
         CacheStore contended = (CacheStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {CacheStore.class}, (proxy, method, arguments) -> {

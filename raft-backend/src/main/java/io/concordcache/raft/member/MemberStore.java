@@ -439,6 +439,11 @@ public final class MemberStore implements CacheStore {
     }
 
     @Override
+    public boolean isClustered() {
+        return settings.cluster() != null;
+    }
+
+    @Override
     public boolean canLoseCaches() {
         ClusterSettings cluster = settings.cluster();
         return cluster != null && cluster.startsEmpty();

@@ -107,7 +107,8 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
                         || state(shardId).partitions().stream()
                                 .map(ShardState.PartitionState::info)
                                 .anyMatch(info -> info.id() == cache.info().id()
-                                        && Amendment.haveSameExpiry(info.definition(), cache.info().definition())));
+                                        && Amendment.haveSameExpiry(
+                                                info.definition(), cache.info().definition())));
     }
 
     private boolean storesExpiry(long shardId) {

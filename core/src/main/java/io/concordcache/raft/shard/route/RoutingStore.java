@@ -501,6 +501,11 @@ public final class RoutingStore implements CacheStore, ShardHealth.Source {
     }
 
     @Override
+    public boolean isClustered() {
+        return home.isClustered();
+    }
+
+    @Override
     public boolean canLoseCaches() {
         return home.canLoseCaches();
     }

@@ -56,7 +56,10 @@ public final class StreamSender {
 
     /** @param handler starts a stream; may block */
     public StreamSender(
-            Link link, ReplyBuffers.Connection buffers, BlockingRequests requests, BiConsumer<Request, StreamSink> handler) {
+            Link link,
+            ReplyBuffers.Connection buffers,
+            BlockingRequests requests,
+            BiConsumer<Request, StreamSink> handler) {
         this(link, buffers, requests, handler, MAX_PAUSE);
     }
 

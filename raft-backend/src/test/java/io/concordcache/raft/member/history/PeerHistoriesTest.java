@@ -23,7 +23,8 @@ class PeerHistoriesTest {
     void anUnreachableMemberCausesAnotherRound() throws IOException {
         AtomicInteger rounds = new AtomicInteger();
         try (Socket refusing = new Socket();
-                MemberChannels channels = new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none())) {
+                MemberChannels channels =
+                        new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none())) {
             refusing.bind(new InetSocketAddress("127.0.0.1", 0));
             List<Member> down = List.of(new Member("down", "127.0.0.1", refusing.getLocalPort()));
             PeerHistories peers = new PeerHistories(channels, () -> rounds.incrementAndGet() == 1 ? down : List.of());

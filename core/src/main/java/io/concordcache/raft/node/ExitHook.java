@@ -1,6 +1,5 @@
-package io.concordcache.jcache.operation;
+package io.concordcache.raft.node;
 
-import io.concordcache.raft.node.DetachedContext;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -8,17 +7,23 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers the TTL extensions of open caches at a normal exit of the JVM. The hook exists only while such a cache is open, because it
- * references this library's class loader. Thread-safe.
+ * Completes deferred writes at a normal exit of the JVM. The hook exists only while it has a task, because it references this library's class
+ * loader. Thread-safe.
  */
-final class ExitHook {
-    private static final Set<AccessExpiry> OPEN = Collections.newSetFromMap(new WeakHashMap<>());
+public final class ExitHook {
+    /** A source of deferred writes. It is referenced weakly. */
+    public interface Task {
+        /** Sends the writes, and returns a bounded wait for them. */
+        Runnable finish();
+    }
+
+    private static final Set<Task> OPEN = Collections.newSetFromMap(new WeakHashMap<>());
     private static @Nullable Thread hook;
 
     private ExitHook() {}
 
     /** Returns false if the JVM is exiting already. */
-    static synchronized boolean add(AccessExpiry cache) {
+    public static synchronized boolean add(Task task) {
         if (hook == null) {
             Thread thread = DetachedContext.thread("concord-exit", ExitHook::deliver);
             try {
@@ -28,12 +33,12 @@ final class ExitHook {
             }
             hook = thread;
         }
-        OPEN.add(cache);
+        OPEN.add(task);
         return true;
     }
 
-    static synchronized void remove(AccessExpiry cache) {
-        OPEN.remove(cache);
+    public static synchronized void remove(Task task) {
+        OPEN.remove(task);
         if (hook != null && OPEN.isEmpty()) {
             try {
                 Runtime.getRuntime().removeShutdownHook(hook);
@@ -44,13 +49,13 @@ final class ExitHook {
         }
     }
 
-    private static synchronized List<AccessExpiry> takeAll() {
+    private static synchronized List<Task> takeAll() {
         hook = null;
         return List.copyOf(OPEN);
     }
 
     private static void deliver() {
-        List<Runnable> waits = takeAll().stream().map(AccessExpiry::finish).toList();
+        List<Runnable> waits = takeAll().stream().map(Task::finish).toList();
         waits.forEach(Runnable::run);
     }
 }

@@ -1,0 +1,122 @@
+package io.concordcache.hibernate.transaction;
+
+import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.raft.log.Log;
+import jakarta.transaction.Synchronization;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.hibernate.SessionEventListener;
+import org.hibernate.cache.CacheException;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.transaction.jta.platform.spi.JtaPlatform;
+import org.hibernate.event.spi.EventSource;
+import org.hibernate.resource.transaction.spi.TransactionObserver;
+import org.slf4j.Logger;
+
+/**
+ * Lets stateless and child sessions postpone their locks until the commit of a connection's transaction. It is open only while that commit is
+ * certain to pass it. Confined to the session's thread.
+ */
+final class CommitBarrier {
+    private static final Logger LOG = Log.of(CommitBarrier.class);
+
+    private final SharedSessionContractImplementor owner;
+    private final Queue<Runnable> postponed = new ArrayDeque<>(0);
+    private boolean isOpen;
+    private boolean isObserving;
+
+    CommitBarrier(SharedSessionContractImplementor owner) {
+        this.owner = owner;
+    }
+
+    /** A stateless session does not announce its commit. It is observed from the start, because a first write may follow the commit's callbacks. */
+    void onJoin() {
+        reset();
+        if (!(owner instanceof EventSource)) {
+            if (SessionInternals.usesJta(owner)) {
+                observeJta();
+            } else if (!isObserving) {
+                isObserving = true;
+                observeResourceLocal();
+            }
+        }
+        isOpen = true;
+    }
+
+    private void observeJta() {
+        owner.getFactory()
+                .getServiceRegistry()
+                .requireService(JtaPlatform.class)
+                .registerSynchronization(new Synchronization() {
+                    @Override
+                    public void beforeCompletion() {
+                        close();
+                    }
+
+                    @Override
+                    public void afterCompletion(int status) {
+                        // may run on another thread; the connection resets the barrier
+                    }
+                });
+    }
+
+    private void observeResourceLocal() {
+        owner.getTransactionCoordinator().addObserver(new TransactionObserver() {
+            @Override
+            public void afterBegin() {
+                // follows onJoin
+            }
+
+            @Override
+            public void beforeCompletion() {
+                close();
+            }
+
+            @Override
+            public void afterCompletion(boolean successful, boolean delayed) {
+                reset();
+            }
+        });
+        owner.getEventListenerManager().addListener(new SessionEventListener() {
+            @Override
+            public void end() {
+                try {
+                    close(); // some pools and drivers commit what was left open
+                } catch (CacheException e) {
+                    LOG.warn("A session was closed within its transaction, and its changes could not be locked", e);
+                }
+            }
+        });
+    }
+
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    /** Returns whether a session is certain to be open at the commit. */
+    boolean isCommittedBy(SharedSessionContractImplementor session) {
+        return session == owner && !SessionInternals.usesJta(owner);
+    }
+
+    void postpone(Runnable locking) {
+        postponed.add(locking);
+    }
+
+    /**
+     * Acquires the postponed locks, because a commit may follow.
+     *
+     * @throws CacheException if the transaction must not commit; the next call tries again
+     */
+    void close() {
+        isOpen = false;
+        while (!postponed.isEmpty()) {
+            postponed.element().run();
+            postponed.remove();
+        }
+    }
+
+    void reset() {
+        isOpen = false;
+        postponed.clear();
+    }
+}
