@@ -153,7 +153,7 @@ final class EntryRoutes {
         ReadLevel level = level(request.query(LEVEL));
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"), level);
         Bytes key = key(request, cache);
-        Entry entry = store.get(cache.id(), key, level);
+        Entry entry = store.getAll(cache.id(), List.of(key), level).get(0); // unlike get, keeps the read lease alive
         if (entry == null) {
             throw noEntry(request);
         }

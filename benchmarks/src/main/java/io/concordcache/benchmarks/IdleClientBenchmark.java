@@ -23,6 +23,9 @@ final class IdleClientBenchmark {
     /** C2 would compile for minutes on few cores, and again whenever the clients connect. */
     static final List<String> C1 = List.of("-XX:TieredStopAtLevel=1");
 
+    /** Reaches the idle state without waiting for a minute. */
+    private static final List<String> NO_KEEP_ALIVE = List.of("-Dconcord.read-lease-keep-alive=off");
+
     private record Measurement(int threads, int clients, double perSecond, double cpuNanos) {}
 
     private final LaunchConfigFactory launcher;
@@ -39,8 +42,8 @@ final class IdleClientBenchmark {
     }
 
     List<Figure> run() throws BenchmarkFailedException, InterruptedException {
-        NodeProcess.Launch server = launcher.server(SystemUnderTest.CONCORD).with(C1);
-        NodeProcess.Launch client = launcher.client(SystemUnderTest.CONCORD).with(C1);
+        NodeProcess.Launch server = launcher.server(SystemUnderTest.CONCORD).with(C1).with(NO_KEEP_ALIVE);
+        NodeProcess.Launch client = launcher.client(SystemUnderTest.CONCORD).with(C1).with(NO_KEEP_ALIVE);
         try (ProcessCluster plain = ProcessCluster.launchServers(launcher, SystemUnderTest.CONCORD, SERVERS, server)) {
             NodeProcess plainWriter = prepare(plain, client, 0);
             try (ProcessCluster crowded =

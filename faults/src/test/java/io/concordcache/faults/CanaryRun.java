@@ -104,6 +104,7 @@ final class CanaryRun {
         }
         for (String id : nodes.all()) {
             nodes.set(id, "read-lease", scenario.lease().text());
+            nodes.set(id, "read-lease-keep-alive", ClientFault.KEEP_ALIVE);
             nodes.set(id, "operation-timeout", OPERATION_TIMEOUT);
         }
         injector.restart(nodes.members());

@@ -13,9 +13,12 @@ final class ClientFault {
     /** The number of batches of warm keys. */
     static final int BATCHES = 16;
 
+    /** Short enough for the lease of an idle client to lapse during a fault. */
+    static final String KEEP_ALIVE = "400ms";
+
     /** Each write changes one in this many batches. */
     private static final int WRITE_STEP = 4;
-    /** Longer than the default lease. */
+    /** Longer than the default lease and the keep-alive together. */
     private static final long LAPSE_MILLIS = 2_000;
 
     private static final long PATIENCE_SECONDS = 30;

@@ -135,6 +135,7 @@ final class FaultRun {
             nodes.touchHeap();
         }
         nodes.members().forEach(id -> nodes.set(id, "read-lease", settings.lease.text()));
+        nodes.clients().forEach(id -> nodes.set(id, "read-lease-keep-alive", ClientFault.KEEP_ALIVE));
         if (settings.kinds.contains(Fault.Kind.SCALE)) {
             nodes.enableDynamicMembership();
         }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
-/** Counts the messages that clients with default near-cache settings send: one of the leader, one of a follower, and one of a single server. */
+/** Counts the messages that clients without a lease keep-alive send: one of the leader, one of a follower, and one of a single server. */
 @Tag("slow")
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -66,7 +67,7 @@ class WarmNearCacheTest {
 
         Client(Member member) {
             this.member = member;
-            manager = connect("?caches.default.max-entries=100000");
+            manager = connect("?caches.default.max-entries=100000&read-lease-keep-alive=off");
             otherManager = connect("?caches.default.max-entries=100000&limits.key=2KB");
         }
 
@@ -139,7 +140,9 @@ class WarmNearCacheTest {
 
     @BeforeAll
     void start() throws IOException {
-        three = LocalCluster.start(3);
+        three = LocalCluster.start(
+                LocalCluster.freeMembers("m1", "m2", "m3"),
+                settings -> RecordCopier.with(settings, Map.of("readLeaseKeepAlive", Duration.ZERO)));
         one = LocalCluster.start(1);
         String leader = three.leader();
         Map<Boolean, List<Member>> leads = three.members().stream()

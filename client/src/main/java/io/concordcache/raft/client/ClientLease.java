@@ -2,16 +2,23 @@ package io.concordcache.raft.client;
 
 import io.concordcache.raft.lease.Invalidation;
 import io.concordcache.raft.lease.LeasedNearCache;
+import io.concordcache.raft.lease.RecentReads;
 import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.ResponseMapper;
+import io.concordcache.raft.node.ExitHook;
+import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Drives {@link LeasedNearCache} with a clock and messages: requests and renews a lease from the current member while
- * linearizable reads arrive, and applies that member's invalidations. Thread-safe and non-blocking.
+ * linearizable reads arrive and for the keep-alive time after the last one, and applies that member's invalidations.
+ * Thread-safe; only {@link #close} blocks.
  */
-final class ClientLease implements MemberChannels.Listener {
+final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     /** How long to wait before retrying with a member that does not support leases. */
     private static final long UNKNOWN_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -38,6 +46,11 @@ final class ClientLease implements MemberChannels.Listener {
     /** After this many consecutive requests without a lease, reads no longer wait for the next one. */
     private static final int MAX_AWAITED_REFUSALS = 2;
 
+    /** The shortest delay of a background renewal. Each consecutive refusal adds as much. */
+    private static final long BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long RELEASE_MILLIS = 300;
+
     private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
 
     private final ServerPool servers;
@@ -45,6 +58,8 @@ final class ClientLease implements MemberChannels.Listener {
     private final long longest;
     private final ClientCounters counters;
     private final HitReporter reporter;
+    private final ScheduledExecutorService scheduler;
+    private final RecentReads reads = new RecentReads();
     private final String name = UUID.randomUUID().toString();
     private final LeasedNearCache copies;
     /** The member that received the last lease request; null if there was none. */
@@ -56,10 +71,12 @@ final class ClientLease implements MemberChannels.Listener {
     private final AtomicBoolean wasLeased = new AtomicBoolean();
 
     private volatile CompletableFuture<?> lastRequest = DONE;
+    private volatile CompletableFuture<?> lastRelease = DONE;
 
     /** Consecutive requests that yielded no lease. */
     private final AtomicInteger refusals = new AtomicInteger();
 
+    private volatile long keepAliveNanos;
     private volatile Protocol protocol = Protocol.UNKNOWN;
     private volatile long wallGap = wallGap();
 
@@ -72,19 +89,25 @@ final class ClientLease implements MemberChannels.Listener {
         RESUMABLE
     }
 
-    /** @param longest the maximum lease duration; not zero */
+    /** @param settings their read lease must not be zero */
     ClientLease(
             ServerPool servers,
             MemberChannels channels,
-            Duration longest,
+            ClientSettings settings,
             ClientCounters counters,
-            HitReporter reporter) {
+            HitReporter reporter,
+            ScheduledExecutorService scheduler) {
+        this.scheduler = scheduler;
         this.reporter = reporter;
         this.counters = counters;
         this.servers = servers;
         this.channels = channels;
-        this.longest = longest.toNanos();
+        this.longest = settings.readLease().toNanos();
+        this.keepAliveNanos = TimeUnit.NANOSECONDS.convert(settings.readLeaseKeepAlive());
         this.copies = new LeasedNearCache(TIMEOUT.toNanos());
+        if (!ExitHook.add(this)) {
+            keepAliveNanos = 0;
+        }
     }
 
     LeasedNearCache nearCache() {
@@ -107,7 +130,36 @@ final class ClientLease implements MemberChannels.Listener {
     }
 
     /** Requests or renews the lease if that is due. Called before each read. */
-    void renewIfDue(long now) {
+    void onRead(long now) {
+        reads.record(now);
+        renewIfDue(now);
+    }
+
+    /** Returns whether reads, rather than the keep-alive, have held the lease at this time or later. */
+    boolean wasReadingAt(long time) {
+        return copies.isLeasedAt(time) && reads.anyWithin(longest, time);
+    }
+
+    /** Each response schedules one check, which does nothing if a read has sent the next request before it. */
+    private void scheduleKeepAlive(long now) {
+        if (keepAliveNanos > 0) {
+            long delay = Math.max(copies.nanosUntilLeaseRequest(now), (1L + refusals.get()) * BACKOFF_NANOS);
+            try {
+                var unused = scheduler.schedule(this::keepAlive, delay, TimeUnit.NANOSECONDS);
+            } catch (RejectedExecutionException e) {
+                // the store is closing
+            }
+        }
+    }
+
+    private void keepAlive() {
+        long now = System.nanoTime();
+        if (reads.anyWithin(keepAliveNanos, now) && !servers.isInOutage()) {
+            renewIfDue(now);
+        }
+    }
+
+    private void renewIfDue(long now) {
         LeasedNearCache.LeaseRequest ask = copies.nextLeaseRequest(now);
         if (ask != null) {
             send(ask);
@@ -174,7 +226,7 @@ final class ClientLease implements MemberChannels.Listener {
         protocol = Protocol.UNKNOWN;
         long ended = copies.abandonLease();
         if (before != null && ended != SubLeases.NONE) {
-            var unused = channels.call(before, new Request.InvalidationAck(ended, 0, false), TIMEOUT);
+            lastRelease = channels.call(before, new Request.InvalidationAck(ended, 0, false), TIMEOUT);
         }
     }
 
@@ -202,9 +254,13 @@ final class ClientLease implements MemberChannels.Listener {
         if (copies.isLeasedAt(now)) {
             wasLeased.set(true);
             refusals.set(0);
+            scheduleKeepAlive(now);
             return DONE;
         }
         boolean isAwaited = refusals.incrementAndGet() < MAX_AWAITED_REFUSALS;
+        if (!ResponseMapper.isAccessDenied(response)) {
+            scheduleKeepAlive(now);
+        }
         return isAwaited && !isGrantor(servers.current()) ? acquire() : DONE;
     }
 
@@ -230,8 +286,27 @@ final class ClientLease implements MemberChannels.Listener {
         }
     }
 
-    /** Releases the lease, so that no write waits for it. */
-    void close() {
+    /** Ends the keep-alive and releases the lease. A later read, as by another shutdown hook, requests a new one. */
+    @Override
+    public Runnable finish() {
+        keepAliveNanos = 0;
+        boolean isHeld = copies.isLeasedAt(System.nanoTime());
         release(grantor.get());
+        CompletableFuture<?> released = isHeld ? lastRelease : DONE;
+        return () -> {
+            try {
+                var unused = released.get(RELEASE_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (ExecutionException | TimeoutException e) {
+                // the lease will expire
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        };
+    }
+
+    /** Releases the lease, so that no write waits for it. Waits briefly, or closing the connection could discard the message. */
+    void close() {
+        ExitHook.remove(this);
+        finish().run();
     }
 }

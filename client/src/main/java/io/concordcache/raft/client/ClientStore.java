@@ -159,7 +159,9 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
                         settings.token(),
                         settings.operationTimeout(),
                         settings.limits(),
-                        settings.readLease()),
+                        settings.readLease(),
+                        false,
+                        settings.readLeaseKeepAlive()),
                 shard,
                 this);
         allCounters.add(store.counters);
@@ -242,7 +244,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
         HitReporter reporter = new HitReporter(servers, channels, scheduler);
         lease = settings.readLease().isZero()
                 ? null
-                : new ClientLease(servers, channels, settings.readLease(), counters, reporter);
+                : new ClientLease(servers, channels, settings, counters, reporter, scheduler);
         joined = new ReadBatcher(
                 servers,
                 channels,

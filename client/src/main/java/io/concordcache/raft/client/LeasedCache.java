@@ -56,14 +56,14 @@ final class LeasedCache {
     /** Returns the entry that may serve a read now, or null, and keeps the lease alive. The caller checks its TTL. */
     LeasedNearCache.@Nullable CachedRead<Entry> get(Bytes key) {
         long now = System.nanoTime();
-        lease.renewIfDue(now);
+        lease.onRead(now);
         return view.get(key, now);
     }
 
     /** As {@link #get}, for all keys at one instant. */
     @Nullable
     List<LeasedNearCache.CachedRead<Entry>> getAll(List<Bytes> keys) {
-        lease.renewIfDue(System.nanoTime());
+        lease.onRead(System.nanoTime());
         return view.getAll(keys, System::nanoTime);
     }
 

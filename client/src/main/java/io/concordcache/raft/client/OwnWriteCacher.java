@@ -25,7 +25,7 @@ import java.util.function.Function;
  * revalidated it: within the write's request if that member is the leader, otherwise in the background. Thread-safe.
  */
 final class OwnWriteCacher {
-    /** A client counts as reading for this long after its lease has lapsed, which covers a slow load. */
+    /** A client counts as reading for this long beyond a lease period after its last read, which covers a slow load. */
     private static final long READING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** A value to store, with the position of the outcome that has its version. */
@@ -55,7 +55,7 @@ final class OwnWriteCacher {
             LogEntry entry,
             Request request,
             Function<Request, CompletableFuture<Response>> call) {
-        boolean isReading = lease.nearCache().isLeasedAt(System.nanoTime() - READING_NANOS)
+        boolean isReading = lease.wasReadingAt(System.nanoTime() - READING_NANOS)
                 && lease.canRevalidateAt(servers.current());
         Map<LeasedCache, List<Written>> values = isReading ? admitted(entry.commands()) : Map.of();
         if (values.isEmpty()) {

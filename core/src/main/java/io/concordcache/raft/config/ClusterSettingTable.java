@@ -188,6 +188,17 @@ final class ClusterSettingTable {
                     "When a member or a client crashes, writes stall for this long.")
             .onlyFor(NETWORKED);
 
+    static final Setting<Duration> READ_LEASE_KEEP_ALIVE = Setting.of(
+                    "read-lease-keep-alive",
+                    SettingType.duration(Duration.ofMillis(1), Duration.ofDays(1))
+                            .orWord("off", Duration.ZERO),
+                    MemberSettings.DEFAULT_READ_LEASE_KEEP_ALIVE,
+                    "How long a node keeps renewing its read lease after its last read. With `off`, it renews only while reads arrive.")
+            .withTradeOffs(
+                    "The first read after a pause waits for a round trip or two.",
+                    "Writes wait for nodes that no longer read.")
+            .onlyFor(NETWORKED);
+
     static final Setting<Long> FEATURE_LEVEL = Setting.of(
                     "feature-level",
                     SettingType.count("level", FeatureLevel.INITIAL, FeatureLevel.LATEST)

@@ -49,6 +49,7 @@ final class SettingTable {
             ClusterSettingTable.START_WITHOUT_SERVERS,
             ClusterSettingTable.OPERATION_TIMEOUT,
             ClusterSettingTable.READ_LEASE,
+            ClusterSettingTable.READ_LEASE_KEEP_ALIVE,
             ClusterSettingTable.FEATURE_LEVEL,
             ClusterSettingTable.LINK_COMPRESSION,
             StorageSettingTable.SNAPSHOT_ENTRIES,

@@ -126,7 +126,8 @@ final class SettingsAssembler {
                 required(ClusterSettingTable.OPERATION_TIMEOUT),
                 sizes(),
                 required(ClusterSettingTable.READ_LEASE),
-                required(ClusterSettingTable.START_WITHOUT_SERVERS));
+                required(ClusterSettingTable.START_WITHOUT_SERVERS),
+                required(ClusterSettingTable.READ_LEASE_KEEP_ALIVE));
     }
 
     private SizeLimits sizes() {
@@ -364,7 +365,8 @@ final class SettingsAssembler {
                         required(StorageSettingTable.SNAPSHOT_INTERVAL),
                         explicitTriggers()),
                 sizes(),
-                Math.toIntExact(required(ClusterSettingTable.FEATURE_LEVEL)));
+                Math.toIntExact(required(ClusterSettingTable.FEATURE_LEVEL)),
+                required(ClusterSettingTable.READ_LEASE_KEEP_ALIVE));
     }
 
     private Set<SnapshotTriggers.Trigger> explicitTriggers() {

@@ -140,10 +140,12 @@ public final class LeasedNearCache {
 
     // The lease
 
-    /**
-     * Returns the lease request to send now, or null. Only readers call this, so idle clients hold no lease and delay
-     * no writes.
-     */
+    /** Returns the nanoseconds until the next lease request is due; 0 if it is. */
+    public long nanosUntilLeaseRequest(long now) {
+        return begun ? Math.max(0, nextAsk - now) : 0;
+    }
+
+    /** Returns the lease request to send now, or null. An idle client does not call this, so it delays no writes. */
     public @Nullable LeaseRequest nextLeaseRequest(long now) {
         return begun && now - nextAsk < 0 ? null : createLeaseRequest(now);
     }

@@ -49,6 +49,7 @@ public final class ReadLeases {
     /** Whether there was a read since the last {@link #takeReads}. Readers write it only if it is not yet set. */
     private volatile boolean reads;
 
+    private final RecentReads recentReads = new RecentReads();
     private long followed;
 
     public ReadLeases(String self) {
@@ -84,6 +85,11 @@ public final class ReadLeases {
             reads = false;
         }
         return came;
+    }
+
+    /** Returns the reads that start the keep-alive. The caller records them, because not every use of the lease does. */
+    public RecentReads recentReads() {
+        return recentReads;
     }
 
     /** Returns whether this member holds a lease. */

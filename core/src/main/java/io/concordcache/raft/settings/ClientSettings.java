@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param readLease the maximum duration of a lease, under which the client serves linearizable reads from its near
  *     cache; zero to send every such read to a member
  * @param startWithoutServers whether the client starts although no server responds, and connects later
+ * @param readLeaseKeepAlive how long the lease is renewed after the last read; zero if only reads renew it
  */
 public record ClientSettings(
         String clusterName,
@@ -28,7 +29,8 @@ public record ClientSettings(
         Duration operationTimeout,
         SizeLimits limits,
         Duration readLease,
-        boolean startWithoutServers)
+        boolean startWithoutServers,
+        Duration readLeaseKeepAlive)
         implements StoreSettings {
 
     public ClientSettings {
@@ -39,6 +41,19 @@ public record ClientSettings(
         if (token != null && tls == null) {
             throw new IllegalArgumentException("a token needs tls.enabled: without TLS it could be intercepted");
         }
+    }
+
+    /** Creates settings with the default keep-alive of the read lease. */
+    public ClientSettings(
+            String clusterName,
+            List<Member> servers,
+            @Nullable TlsSettings tls,
+            @Nullable Secret token,
+            Duration operationTimeout,
+            SizeLimits limits,
+            Duration readLease,
+            boolean startWithoutServers) {
+        this(clusterName, servers, tls, token, operationTimeout, limits, readLease, startWithoutServers, MemberSettings.DEFAULT_READ_LEASE_KEEP_ALIVE);
     }
 
     /** Creates settings for a client that needs its servers to start. */
@@ -67,13 +82,13 @@ public record ClientSettings(
     /** Returns a copy with TLS. */
     public ClientSettings with(TlsSettings how) {
         return new ClientSettings(
-                clusterName, servers, how, token, operationTimeout, limits, readLease, startWithoutServers);
+                clusterName, servers, how, token, operationTimeout, limits, readLease, startWithoutServers, readLeaseKeepAlive);
     }
 
     /** Returns a copy with a token. */
     public ClientSettings with(Secret shown) {
         return new ClientSettings(
-                clusterName, servers, tls, shown, operationTimeout, limits, readLease, startWithoutServers);
+                clusterName, servers, tls, shown, operationTimeout, limits, readLease, startWithoutServers, readLeaseKeepAlive);
     }
 
     /** Returns settings with default limits and timeouts. */

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param limits the size limits
  * @param featureLevel the level to raise the store to once all members support it; {@link #AUTO_LEVEL} for the newest
  *     in a new store, and no change in an existing one
+ * @param readLeaseKeepAlive how long the lease is renewed after the last read (default 1 min); zero to renew it only
+ *     while reads arrive
  */
 public record MemberSettings(
         String clusterName,
@@ -41,11 +43,13 @@ public record MemberSettings(
         Duration operationTimeout,
         SnapshotTriggers snapshots,
         SizeLimits limits,
-        int featureLevel)
+        int featureLevel,
+        Duration readLeaseKeepAlive)
         implements StoreSettings {
     public static final String DEFAULT_CLUSTER_NAME = "concord";
     public static final Duration DEFAULT_OPERATION_TIMEOUT = Duration.ofSeconds(5);
     public static final Duration DEFAULT_READ_LEASE = Duration.ofSeconds(1);
+    public static final Duration DEFAULT_READ_LEASE_KEEP_ALIVE = Duration.ofMinutes(1);
 
     public static final int AUTO_LEVEL = 0;
     private static final Duration LONGEST_LEASE = Duration.ofHours(1);
@@ -69,6 +73,23 @@ public record MemberSettings(
         if (operationTimeout.toMillis() < 1) {
             throw new IllegalArgumentException("operationTimeout must be positive, not " + operationTimeout);
         }
+    }
+
+    /** Creates settings with the default keep-alive of the read lease. */
+    public MemberSettings(
+            String clusterName,
+            Durability durability,
+            @Nullable Path directory,
+            @Nullable InetSocketAddress listen,
+            @Nullable ClusterSettings cluster,
+            Duration readLease,
+            Compression linkCompression,
+            SecuritySettings security,
+            Duration operationTimeout,
+            SnapshotTriggers snapshots,
+            SizeLimits limits,
+            int featureLevel) {
+        this(clusterName, durability, directory, listen, cluster, readLease, linkCompression, security, operationTimeout, snapshots, limits, featureLevel, DEFAULT_READ_LEASE_KEEP_ALIVE);
     }
 
     /** Returns the address to bind, or null for no port at all. */
@@ -118,7 +139,8 @@ public record MemberSettings(
                 operationTimeout,
                 snapshots,
                 limits,
-                featureLevel);
+                featureLevel,
+                readLeaseKeepAlive);
     }
 
     /** Returns a copy with these security settings. */
@@ -135,7 +157,8 @@ public record MemberSettings(
                 operationTimeout,
                 snapshots,
                 limits,
-                featureLevel);
+                featureLevel,
+                readLeaseKeepAlive);
     }
 
     private static MemberSettings defaults(Durability durability, @Nullable Path directory) {

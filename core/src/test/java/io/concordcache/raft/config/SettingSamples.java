@@ -69,6 +69,7 @@ final class SettingSamples {
         add("start-without-servers", "true");
         add("operation-timeout", "7s");
         add("read-lease", "off");
+        add("read-lease-keep-alive", "off");
         add("feature-level", "1");
         add("link-compression", "lz4");
         add("snapshot.entries", "500");

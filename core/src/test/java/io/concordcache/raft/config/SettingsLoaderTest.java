@@ -201,6 +201,7 @@ class SettingsLoaderTest extends LoaderFixture {
         values.put("caches.default.compression-threshold", "4KB");
         values.putAll(Map.of("feature-level", "2", "caches.default.refresh-after", "15s"));
         values.put("serialization.filter", "strict");
+        values.put("read-lease-keep-alive", "16s");
         values.put("caches.default.declared", "true");
         values.put("caches.default.discoverable", "true");
         values.put("caches.default.partitioned", "true");
@@ -396,7 +397,7 @@ class SettingsLoaderTest extends LoaderFixture {
                         "caches.default.max-entries = 10000  (default)",
                         "caches.default.statistics = not set  (default)",
                         "caches.users.max-entries = unlimited  (" + path + ":4)")
-                .hasSize(66);
+                .hasSize(67);
     }
 
     @Test

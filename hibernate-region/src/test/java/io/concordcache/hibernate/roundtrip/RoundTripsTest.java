@@ -294,6 +294,21 @@ class RoundTripsTest {
     }
 
     @Test
+    void aWarmFindAfterAPauseTakesNoRoundTrip() {
+        Runnable onClient = () -> client.inTransaction(session -> session.find(Author.class, 150L));
+        Runnable onMember = () -> member.inTransaction(session -> session.find(Author.class, 150L));
+        eventually(() -> {
+            assertThat(List.of(cost(client, onClient), cost(member, onMember))).containsOnly(new Cost(0, 0, 0));
+            long lapsed = store.counters().lapsedLeases();
+            await().pollDelay(Duration.ofSeconds(3)).until(() -> true);
+
+            assertThat(cluster.store("m1").metrics().member().leased()).isTrue();
+            assertThat(List.of(cost(client, onClient), cost(member, onMember))).containsOnly(new Cost(0, 0, 0));
+            assertThat(store.counters().lapsedLeases()).isEqualTo(lapsed);
+        });
+    }
+
+    @Test
     void aPrefetchedEntityCountsAsARemoteHitOnce() {
         BaseRegion region = (BaseRegion)
                 client.unwrap(SessionFactoryImplementor.class).getCache().getRegion(Book.class.getName());

@@ -248,6 +248,7 @@ final class MemberComponents {
         leases = new ReadLeaseManager(
                 cluster == null ? "" : cluster.self().id(),
                 cluster == null ? Duration.ZERO : settings.readLease(),
+                settings.readLeaseKeepAlive(),
                 replica::stateMachine,
                 replica::memberOrNull,
                 scheduler,

@@ -12,6 +12,7 @@ import io.concordcache.raft.member.identity.IncarnationFiles;
 import io.concordcache.raft.member.memory.PeerDataLimits;
 import io.concordcache.raft.member.replica.StartDeadline;
 import io.concordcache.raft.membership.Decision;
+import io.concordcache.raft.node.ExitHook;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.Voters;
 import io.concordcache.raft.ratis.storage.StartupChecks;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Starts one incarnation of a member, schedules its periodic tasks, and shuts it down. */
-final class MemberLifecycle {
+final class MemberLifecycle implements ExitHook.Task {
     private static final Logger LOG = Log.of(MemberLifecycle.class);
     /** How long a caller waits for the shutdown, which then continues in the background. */
     private static final long CLOSE_TIMEOUT_MILLIS = 45_000;
@@ -132,6 +133,9 @@ final class MemberLifecycle {
         if (components.cluster != null) {
             repeat(this::supervise, SUPERVISE_MILLIS);
             components.watches.start();
+            if (ExitHook.add(this) && components.closed.get()) {
+                ExitHook.remove(this);
+            }
         }
         AccessFileWatcher access = components.access;
         if (access != null) {
@@ -144,6 +148,12 @@ final class MemberLifecycle {
         logStartup();
         served = true;
         return true;
+    }
+
+    /** Spares writers the wait for a lease that is only being kept alive, if the JVM exits without closing this member. */
+    @Override
+    public Runnable finish() {
+        return () -> runStep(components.leases::releaseIfIdle);
     }
 
     /** Returns whether an operator has to add this member. */
@@ -324,6 +334,7 @@ final class MemberLifecycle {
             return;
         }
         MembershipMonitor monitor = components.monitor;
+        ExitHook.remove(this);
         runStep(watchdog::close);
         if (monitor != null) {
             runStep(monitor::close);

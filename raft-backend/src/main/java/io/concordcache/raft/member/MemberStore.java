@@ -233,7 +233,7 @@ public final class MemberStore implements CacheStore {
 
     @Override
     public @Nullable Entry get(long cacheId, Bytes key, ReadLevel level) {
-        return components().reads.reader(cacheId).get(key, level);
+        return components().reads.reader(cacheId).getWithoutKeepAlive(key, level);
     }
 
     @Override

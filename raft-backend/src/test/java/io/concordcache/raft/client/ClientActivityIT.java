@@ -10,6 +10,7 @@ import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.TextCache;
 import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.NearBounds;
@@ -19,6 +20,7 @@ import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,7 +45,7 @@ class ClientActivityIT {
             assertThat(total(operator, ClientActivity::connected)).isZero();
 
             try (ClientStore client = ClientStore.connect(
-                    ClientSettings.of("concord", cluster.members().subList(0, 1)))) {
+                    RecordCopier.with(ClientSettings.of("concord", cluster.members().subList(0, 1)), Map.of("readLeaseKeepAlive", Duration.ZERO)))) {
                 assertThat(total(operator, ClientActivity::connected)).isEqualTo(1);
                 assertThat(cluster.store("m1").metrics().clientActivity().connected())
                         .isEqualTo(1);

@@ -77,7 +77,7 @@ class ApplicationSymptomsIT extends ClusterFixture {
     @Test
     @Covers({"a member pauses, restarts or lags", "reads are slower on one member"})
     void aMemberCatchesUpAndGetsItsLeaseBack() {
-        ServerCluster cluster = bootstrap("a b c", DISK, "");
+        ServerCluster cluster = bootstrap("a b c", DISK, "--read-lease-keep-alive 1s");
         ServerProcess leader = cluster.leader();
         ServerProcess follower = cluster.followers().get(0);
         awaitLease(follower, "old");

@@ -42,12 +42,21 @@ public final class MemberReader implements EntryReader {
 
     @Override
     public @Nullable Entry get(Bytes key, ReadLevel level) {
-        return Partition.isPartitionId(cacheId)
-                ? consistency.<@Nullable Entry>readOwned(cacheId, List.of(key), () -> lookUp(key, level))
-                : lookUp(key, level);
+        return lookUpOwned(key, level, true);
     }
 
-    private @Nullable Entry lookUp(Bytes key, ReadLevel level) {
+    /** As {@link #get}, for an update or a probe, after which writes should not wait for this member for long. */
+    public @Nullable Entry getWithoutKeepAlive(Bytes key, ReadLevel level) {
+        return lookUpOwned(key, level, false);
+    }
+
+    private @Nullable Entry lookUpOwned(Bytes key, ReadLevel level, boolean keepsAlive) {
+        return Partition.isPartitionId(cacheId)
+                ? consistency.<@Nullable Entry>readOwned(cacheId, List.of(key), () -> lookUp(key, level, keepsAlive))
+                : lookUp(key, level, keepsAlive);
+    }
+
+    private @Nullable Entry lookUp(Bytes key, ReadLevel level, boolean keepsAlive) {
         RatisStateMachine from = replica.stateMachine();
         replica.checkReadable();
         Entry entry;
@@ -55,7 +64,11 @@ public final class MemberReader implements EntryReader {
             // Order matters: check the lease, read the entry, then check that it is settled
             // (docs/adr/0009-read-leases.md).
             ReadLeases leases = from.leases();
-            if (!leases.mayRead(cacheId, key, System.nanoTime())) {
+            long now = System.nanoTime();
+            if (keepsAlive) {
+                leases.recentReads().record(now);
+            }
+            if (!leases.mayRead(cacheId, key, now)) {
                 from = consistency.passWithoutLease(from);
                 leases = from.leases();
             }
@@ -86,8 +99,12 @@ public final class MemberReader implements EntryReader {
         replica.checkReadable();
         boolean leased = level == ReadLevel.LINEARIZABLE && !singleNode;
         // Same order as in get: lease, state, settled.
-        if (leased && !from.leases().mayRead(cacheId, key, System.nanoTime())) {
-            return false;
+        if (leased) {
+            long now = System.nanoTime();
+            from.leases().recentReads().record(now);
+            if (!from.leases().mayRead(cacheId, key, now)) {
+                return false;
+            }
         }
         Source known = source;
         boolean same = known != null

@@ -63,9 +63,16 @@ public final class ReplicaReader {
      *     one that is being written or belongs to another shard yields a version that no entry has, so that it neither delays nor fails the read
      */
     public Found getAll(long cacheId, List<Bytes> keys, ReadLevel level, int wanted) {
+        keepLeaseAlive(level, wanted);
         return Partition.isPartitionId(cacheId)
                 ? consistency.readOwned(cacheId, keys.subList(0, wanted), () -> lookUpAll(cacheId, keys, level, wanted))
                 : lookUpAll(cacheId, keys, level, wanted);
+    }
+
+    private void keepLeaseAlive(ReadLevel level, int wanted) {
+        if (level == ReadLevel.LINEARIZABLE && wanted > 0 && !singleNode) {
+            replica.stateMachine().leases().recentReads().record(System.nanoTime());
+        }
     }
 
     private Found lookUpAll(long cacheId, List<Bytes> all, ReadLevel level, int wanted) {
@@ -106,6 +113,7 @@ public final class ReplicaReader {
 
     /** As {@link #getAll} at level {@link ReadLevel#LINEARIZABLE}, but returns null if that would block. */
     public @Nullable Found tryGetAll(long cacheId, List<Bytes> keys, int wanted) {
+        keepLeaseAlive(ReadLevel.LINEARIZABLE, wanted);
         return Partition.isPartitionId(cacheId)
                 ? consistency.<@Nullable Found>readOwned(cacheId, keys, () -> tryLookUpAll(cacheId, keys, wanted))
                 : tryLookUpAll(cacheId, keys, wanted);

@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 
 /**
  * Drives {@link ReadLeases} with a timer, a clock and messages. Renews this member's lease while it receives
- * linearizable reads, and advances the stable index on the leader.
+ * linearizable reads and for the keep-alive time after the last one, and advances the stable index on the leader.
  */
 public final class ReadLeaseManager implements HookedRpcType.Hooks {
     private static final Logger LOG = Log.of(ReadLeaseManager.class);
@@ -52,6 +52,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
 
     private final String self;
     private final Duration lease;
+    private final long keepAliveNanos;
     private final Supplier<RatisStateMachine> machine;
     private final Supplier<@Nullable RatisMember> member;
     private final ScheduledExecutorService scheduler;
@@ -77,6 +78,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
      * Maintains a lease of this duration while there are 1 to 6 voters besides this member; none if the duration is
      * zero.
      *
+     * @param keepAlive how long the lease is renewed after the last read
      * @param machine supplies the current state machine
      * @param member supplies the running server, or null while there is none
      * @param clients the client leases that depend on this member's lease
@@ -84,6 +86,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
     public ReadLeaseManager(
             String self,
             Duration lease,
+            Duration keepAlive,
             Supplier<RatisStateMachine> machine,
             Supplier<@Nullable RatisMember> member,
             ScheduledExecutorService scheduler,
@@ -92,6 +95,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         this.clients = clients;
         this.self = self;
         this.lease = lease;
+        this.keepAliveNanos = TimeUnit.NANOSECONDS.convert(keepAlive);
         this.machine = machine;
         this.member = member;
         this.scheduler = scheduler;
@@ -184,7 +188,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         if (leases.takeReads()) {
             renewals.recordRead(now);
         }
-        boolean wanted = renewals.isWanted(now);
+        boolean wanted = renewals.isWanted(now) || (!lease.isZero() && leases.recentReads().anyWithin(keepAliveNanos, now));
         if (wanted && (immediately || renewals.isDue(leases.applied(), now))) {
             requestLease(leases);
         }
@@ -224,8 +228,20 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         return others >= 1 && others < LARGEST_GROUP;
     }
 
+    /** As {@link #release}, unless this member is serving reads, as it may until its application has shut down. */
+    public void releaseIfIdle() {
+        ReadLeases leases = machine.get().leases();
+        long now = System.nanoTime();
+        if (leases.isHeld(now) && !leases.recentReads().anyWithin(lease.toNanos(), now)) {
+            release();
+        }
+    }
+
     /** Releases this member's lease, if it may hold one, so that writes need not wait for its expiry. */
-    public void release() {
+    public synchronized void release() {
+        if (ended) {
+            return;
+        }
         ended = true;
         ReadLeases leases = machine.get().leases();
         boolean mayHoldOne = asking.get() || leases.holders(System.nanoTime()).contains(self);
