@@ -96,7 +96,9 @@ class ChildSessionTest {
             parent.beginTransaction();
             child.find(Item.class, 1L).name = "new";
             child.flush();
- assertThat(b.getCache().contains(Item.class, 1L)).as("not locked before the commit").isTrue();
+            assertThat(b.getCache().contains(Item.class, 1L))
+                    .as("not locked before the commit")
+                    .isTrue();
             assertThat(name(b)).isEqualTo("one");
             parent.getTransaction().commit();
         }

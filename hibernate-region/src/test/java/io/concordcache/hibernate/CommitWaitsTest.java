@@ -38,6 +38,7 @@ import org.awaitility.core.ThrowingRunnable;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.spi.StatementInspector;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -53,7 +54,9 @@ class CommitWaitsTest {
 
     @Entity(name = "AuditRow")
     static class AuditRow {
-        @Id @GeneratedValue(strategy = GenerationType.IDENTITY) Long id;
+        @Id
+        @GeneratedValue(strategy = GenerationType.IDENTITY)
+        Long id;
     }
 
     private final List<String> events = new CopyOnWriteArrayList<>();
@@ -64,7 +67,8 @@ class CommitWaitsTest {
     private final List<SessionFactory> factories = new ArrayList<>();
 
     /** An asynchronous command reaches the store when the result completes normally. */
-    private volatile Function<Command, CompletableFuture<?>> network = command -> CompletableFuture.completedFuture(null);
+    private volatile Function<Command, CompletableFuture<?>> network =
+            command -> CompletableFuture.completedFuture(null);
 
     private volatile Consumer<Command> beforeExecute = command -> {};
 
@@ -77,7 +81,9 @@ class CommitWaitsTest {
         }
 
         @Override
-        public boolean isClustered() { return isClustered; }
+        public boolean isClustered() {
+            return isClustered;
+        }
 
         @Override
         public Outcome execute(Command command) {
@@ -104,7 +110,9 @@ class CommitWaitsTest {
         settings.put("hibernate.cache.region.factory_class", "concord");
         settings.put("hibernate.cache.concord.store", new RecordingStore(store));
         settings.put("hibernate.session_factory.statement_inspector", (StatementInspector) sql -> {
-            if (!sql.startsWith("select")) { events.add(SQL); }
+            if (!sql.startsWith("select")) {
+                events.add(SQL);
+            }
             return sql;
         });
         SessionFactory factory = database.open(settings, Item.class, LooseItem.class, AuditRow.class);
@@ -119,7 +127,9 @@ class CommitWaitsTest {
         return factory;
     }
 
-    private SessionFactory open() { return open(local, Map.of()); }
+    private SessionFactory open() {
+        return open(local, Map.of());
+    }
 
     @AfterEach
     void close() {
@@ -127,21 +137,31 @@ class CommitWaitsTest {
         local.close();
     }
 
-    private String newName() { return "name " + ids.incrementAndGet(); }
+    private String newName() {
+        return "name " + ids.incrementAndGet();
+    }
 
-    private void rename(Session session) { session.find(Item.class, 1L).name = newName(); }
+    private void rename(Session session) {
+        session.find(Item.class, 1L).name = newName();
+    }
 
     private static String name(SessionFactory factory) {
         return factory.fromTransaction(session -> session.find(Item.class, 1L).name);
     }
 
     private static void assertCurrent(SessionFactory factory) {
-        assertThat(name(factory)).isEqualTo(factory.fromSession(session -> session.createSelectionQuery("select name from Item where id = 1", String.class).getSingleResult()));
+        assertThat(name(factory))
+                .isEqualTo(factory.fromSession(
+                        session -> session.createSelectionQuery("select name from Item where id = 1", String.class)
+                                .getSingleResult()));
     }
 
     /** Repeats a scenario, because only a transaction that is known to commit promptly locks early. */
     private static void eventually(ThrowingRunnable scenario) {
-        await().pollInSameThread().pollInterval(Duration.ofMillis(1)).atMost(Duration.ofSeconds(30)).untilAsserted(scenario);
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofSeconds(30))
+                .untilAsserted(scenario);
     }
 
     private void assertSteps(Runnable work, String... expected) {
@@ -172,23 +192,37 @@ class CommitWaitsTest {
 
     private void assertWaitsOnACluster(SessionFactory factory) {
         assertSteps(factory, session -> session.persist(new AuditRow()), EARLY_LOCK, SQL, LATE_UNLOCK);
-        assertSteps(factory, session -> session.persist(new Item(ids.incrementAndGet(), "new")), EARLY_LOCK, SQL, UNLOCK);
-        assertSteps(factory, session -> session.find(LooseItem.class, 1L).name = newName(), EARLY_LOCK, SQL, LATE_UNLOCK);
+        assertSteps(
+                factory, session -> session.persist(new Item(ids.incrementAndGet(), "new")), EARLY_LOCK, SQL, UNLOCK);
+        assertSteps(
+                factory, session -> session.find(LooseItem.class, 1L).name = newName(), EARLY_LOCK, SQL, LATE_UNLOCK);
         trained(factory);
         assertThat(factory.getCache().contains(Item.class, 1L)).isTrue();
-        assertSteps(factory, session -> {
-            rename(session);
-            session.find(Item.class, 2L).name = newName();
-        }, SQL, EARLY_LOCK, SQL, UNLOCK);
+        assertSteps(
+                factory,
+                session -> {
+                    rename(session);
+                    session.flush();
+                    session.find(Item.class, 2L).name = newName();
+                },
+                SQL,
+                EARLY_LOCK,
+                SQL,
+                UNLOCK);
 
         List<String> expected = new ArrayList<>(Collections.nCopies(19, SQL));
         expected.addAll(List.of(EARLY_LOCK, SQL, LATE_UNLOCK));
-        assertSteps(() -> factory.inStatelessTransaction(session -> LongStream.rangeClosed(1, 20).forEach(id -> session.update(new Item(id, newName())))), expected.toArray(String[]::new));
+        assertSteps(
+                () -> factory.inStatelessTransaction(session ->
+                        LongStream.rangeClosed(1, 20).forEach(id -> session.update(new Item(id, newName())))),
+                expected.toArray(String[]::new));
         assertCurrent(factory);
     }
 
     @Test
-    void oneLockTravelsWithTheLastStatement() { assertWaitsOnACluster(open()); }
+    void oneLockTravelsWithTheLastStatement() {
+        assertWaitsOnACluster(open());
+    }
 
     @Test
     @Tag("slow")
@@ -225,7 +259,9 @@ class CommitWaitsTest {
         String before = name(factory);
         CompletableFuture<?> response = new CompletableFuture<>();
         delay(Command.SoftLock.class, response);
-        beforeExecute = command -> { throw new StoreUnavailableException("lost"); };
+        beforeExecute = command -> {
+            throw new StoreUnavailableException("lost");
+        };
         FutureTask<?> commit = new FutureTask<>(() -> factory.inTransaction(this::rename), null);
         Thread writer = new Thread(commit);
         writer.start();
@@ -246,7 +282,9 @@ class CommitWaitsTest {
             eventually(() -> assertThat(selects(reader, () -> name(reader))).isZero());
             clock.addAndGet(Duration.ofHours(1).toMillis());
         });
-        assertThat(events).filteredOn(event -> !event.equals(SQL)).containsExactly(EARLY_LOCK, LATE_UNLOCK, LOCK, UNLOCK);
+        assertThat(events)
+                .filteredOn(event -> !event.equals(SQL))
+                .containsExactly(EARLY_LOCK, LATE_UNLOCK, LOCK, UNLOCK);
         assertThat(selects(reader, () -> name(reader))).isZero();
         assertCurrent(reader);
     }
@@ -254,12 +292,14 @@ class CommitWaitsTest {
     @Test
     void transactionsThatRollBackStopLockingEarly() {
         SessionFactory factory = trained(open());
-        assertSteps(() -> factory.inSession(session -> {
-            session.beginTransaction();
-            rename(session);
-            session.flush();
-            session.getTransaction().rollback();
-        }), SQL);
+        assertSteps(
+                () -> factory.inSession(session -> {
+                    session.beginTransaction();
+                    rename(session);
+                    session.flush();
+                    session.getTransaction().rollback();
+                }),
+                SQL);
         eventually(() -> assertThat(selects(factory, () -> name(factory))).isZero());
         assertCurrent(factory);
     }
@@ -273,7 +313,8 @@ class CommitWaitsTest {
             session.find(Item.class, 2L).name = "second";
         });
         assertThat(events).containsSubsequence(EARLY_LOCK, SQL, SQL, LOCK, UNLOCK);
-        assertThat(factory.<String>fromSession(session -> session.find(Item.class, 2L).name)).isEqualTo("second");
+        assertThat(factory.<String>fromSession(session -> session.find(Item.class, 2L).name))
+                .isEqualTo("second");
     }
 
     @Test
@@ -330,7 +371,8 @@ class CommitWaitsTest {
 
         List<Consumer<StatelessSession>> commits = List.of(
                 session -> session.doWork(Connection::commit),
-                session -> session.createNativeMutationQuery("create table other (id int)").executeUpdate(),
+                session -> session.createNativeMutationQuery("create table other (id int)")
+                        .executeUpdate(),
                 StatelessSession::close);
         for (Consumer<StatelessSession> commit : commits) {
             factory.inTransaction(this::rename);
@@ -349,13 +391,22 @@ class CommitWaitsTest {
     @Test
     void aStatelessWriteAfterTheCommitsCallbacksIsLocked() throws Exception {
         SessionFactory reader = open();
-        SessionFactory jta = open(local, Map.of("hibernate.transaction.coordinator_class", "jta", "hibernate.transaction.jta.platform", "JBossTS",
-                "hibernate.connection.provider_class", new Jta.Connections(database.url())));
+        SessionFactory jta = open(
+                local,
+                Map.of(
+                        "hibernate.transaction.coordinator_class",
+                        "jta",
+                        "hibernate.transaction.jta.platform",
+                        "JBossTS",
+                        "hibernate.connection.provider_class",
+                        new Jta.Connections(database.url())));
         Jta.manager().begin();
         try (StatelessSession session = jta.openStatelessSession()) {
             Jta.manager().getTransaction().registerSynchronization(new Synchronization() {
                 @Override
-                public void beforeCompletion() { session.update(new Item(1, "late")); }
+                public void beforeCompletion() {
+                    session.update(new Item(1, "late"));
+                }
 
                 @Override
                 public void afterCompletion(int status) {}
@@ -369,14 +420,67 @@ class CommitWaitsTest {
     @Test
     void aLongStatelessTransactionLocksInBoundedCommands() {
         SessionFactory factory = open();
-        factory.inTransaction(session -> session.createNativeMutationQuery("insert into Item (id) select x from system_range(21, 2500)").executeUpdate());
+        factory.inTransaction(session -> session.createNativeMutationQuery(
+                        "insert into Item (id) select x from system_range(21, 2500)")
+                .executeUpdate());
         name(factory);
         events.clear();
-        factory.inStatelessTransaction(session -> LongStream.rangeClosed(2, 2_500).forEach(id -> {
-            session.update(new Item(id, "new"));
-            clock.addAndGet(1_000);
-        }));
+        factory.inStatelessTransaction(session -> LongStream.rangeClosed(2, 2_500)
+                .forEach(id -> {
+                    session.update(new Item(id, "new"));
+                    clock.addAndGet(1_000);
+                }));
         assertThat(events).filteredOn(event -> !event.equals(SQL)).containsExactly(LOCK, LOCK, LOCK, LATE_UNLOCK);
         assertThat(selects(factory, () -> name(factory))).isZero();
+    }
+
+    @Test
+    void anExpiredEarlyLockDoesNotFailTheCommit() {
+        SessionFactory factory = trained(open());
+        factory.inTransaction(session -> {
+            rename(session);
+            session.flush();
+            clock.addAndGet(Duration.ofHours(1).toMillis());
+            session.find(Item.class, 2L).name = "second";
+        });
+        assertCurrent(factory);
+    }
+
+    @Test
+    void aStatelessTransactionInAutoCommitLocksFirst() {
+        SessionFactory factory = open(
+                local,
+                Map.of(
+                        "hibernate.connection.autocommit",
+                        "true",
+                        "hibernate.connection.provider_disables_autocommit",
+                        "true"));
+        factory.inStatelessTransaction(session -> {
+            session.update(new Item(1, "new"));
+            assertThat(name(factory)).isEqualTo("new");
+        });
+    }
+
+    @Test
+    void aStatelessRollbackInvalidatesWhatAProcedureHasCommitted() {
+        SessionFactory factory = open();
+        factory.inStatelessSession(session -> {
+            session.beginTransaction();
+            session.update(new Item(1, "new"));
+            session.createNativeQuery("select 1; commit", Integer.class).getResultList();
+            session.getTransaction().rollback();
+        });
+        assertThat(name(factory)).isEqualTo("new");
+    }
+
+    @Test
+    void aStatelessSessionLocksAfterAnUnreportedCompletion() {
+        SessionFactory factory = open();
+        factory.inStatelessTransaction(session -> {
+            session.update(new Item(2, "new"));
+            ((SharedSessionContractImplementor) session).startTransactionBoundary(); // as after a failed rollback
+            session.update(new Item(1, "new"));
+        });
+        assertThat(name(factory)).isEqualTo("new");
     }
 }

@@ -101,6 +101,9 @@ public final class StatementInvalidator implements StatementListener {
         context.checkTenant(execution.getSession());
         context.database().beforeRead(query.getAffectedTableNames(), execution.getSession());
         TransactionSync transaction = TransactionSync.of(execution.getSession());
+        if (transaction.locks().hasPending()) {
+            transaction.connection().beforeSql(query.getSqlString());
+        }
         Runnable endOrigin =
                 transaction.origin().beginQuery(query.getSqlString(), GeneratedSelect.shapeOf(query, execution));
         Runnable endReads = transaction.reads().beginQuery(query);

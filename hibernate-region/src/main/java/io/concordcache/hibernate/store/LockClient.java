@@ -154,11 +154,8 @@ public final class LockClient {
         List<Command.Fill> fills =
                 unlock.written.stream().map(WrittenValue::fill).toList();
         pending.add(store.submit(new Command.SoftUnlock(unlock.id, fills, unlock.marks, floors))
-                .thenAccept(outcomes -> {
-                    if (!outcomes.get(0).held()) {
-                        repairs.clearLater.accept(unlock.roles);
-                    }
-                })
+                .thenCompose(outcomes ->
+                        outcomes.get(0).held() ? CompletableFuture.<Void>completedFuture(null) : repair(unlock.roles))
                 .exceptionallyComposeAsync(
                         failure -> {
                             if (Causes.of(failure) instanceof RequestRejectedException) {
@@ -168,9 +165,17 @@ public final class LockClient {
                             }
                             return CompletableFuture.completedFuture(null);
                         },
-                        task -> {
-                            var unused = timer.schedule(task, Duration.ZERO);
-                        }));
+                        this::inBackground));
+    }
+
+    /** Completes after the first attempt to clear, which runs on the same thread, so that a shutdown waits for that too. */
+    private CompletableFuture<Void> repair(Set<RoleHandle> roles) {
+        repairs.clearLater.accept(roles);
+        return CompletableFuture.runAsync(() -> {}, this::inBackground);
+    }
+
+    private void inBackground(Runnable task) {
+        var unused = timer.schedule(task, Duration.ZERO);
     }
 
     /**

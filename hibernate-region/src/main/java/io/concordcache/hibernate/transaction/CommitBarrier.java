@@ -3,8 +3,8 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.raft.log.Log;
 import jakarta.transaction.Synchronization;
-import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.hibernate.SessionEventListener;
 import org.hibernate.cache.CacheException;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -21,7 +21,7 @@ final class CommitBarrier {
     private static final Logger LOG = Log.of(CommitBarrier.class);
 
     private final SharedSessionContractImplementor owner;
-    private final Queue<Runnable> postponed = new ArrayDeque<>(0);
+    private final Set<Runnable> postponed = new LinkedHashSet<>();
     private boolean isOpen;
     private boolean isObserving;
 
@@ -31,7 +31,6 @@ final class CommitBarrier {
 
     /** A stateless session does not announce its commit. It is observed from the start, because a first write may follow the commit's callbacks. */
     void onJoin() {
-        reset();
         if (!(owner instanceof EventSource)) {
             if (SessionInternals.usesJta(owner)) {
                 observeJta();
@@ -98,6 +97,7 @@ final class CommitBarrier {
         return session == owner && !SessionInternals.usesJta(owner);
     }
 
+    /** @param locking is idempotent */
     void postpone(Runnable locking) {
         postponed.add(locking);
     }
@@ -109,10 +109,8 @@ final class CommitBarrier {
      */
     void close() {
         isOpen = false;
-        while (!postponed.isEmpty()) {
-            postponed.element().run();
-            postponed.remove();
-        }
+        postponed.forEach(Runnable::run);
+        postponed.clear();
     }
 
     void reset() {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What has happened on a session's JDBC connection in the current transaction. Confined to the session's thread. */
 public final class SessionConnection {
-    private static final Pattern DML = Pattern.compile("(?i)(?:insert|update|delete|merge|with)\\b");
+    private static final Pattern DML = Pattern.compile("(?i)[(\\s]*(?:select|insert|update|delete|merge|with)\\b");
     private static final Pattern SET = Pattern.compile("(?i)set\\b");
     private static final Pattern SAVEPOINT = Pattern.compile("(?i)(?:savepoint|save|rollback)\\b");
 
@@ -54,12 +54,21 @@ public final class SessionConnection {
         isQueryDue = isDue;
     }
 
+    /** Locks what was postponed if the statement may commit, as DDL and procedures do. */
+    public void beforeSql(String sql) {
+        if (!DML.matcher(withoutComment(sql)).lookingAt()) {
+            barrier.close();
+        }
+    }
+
+    private static String withoutComment(String sql) {
+        return (sql.startsWith("/*") ? sql.substring(sql.indexOf("*/") + 2) : sql).stripLeading();
+    }
+
     /** Precedes an HQL, criteria or native statement that is no query. */
     public void beforeBulkStatement(String sql) {
-        String statement = (sql.startsWith("/*") ? sql.substring(sql.indexOf("*/") + 2) : sql).stripLeading();
-        if (!DML.matcher(statement).lookingAt()) {
-            barrier.close(); // DDL and procedures may commit
-        }
+        beforeSql(sql);
+        String statement = withoutComment(sql);
         view.isolation().onNativeStatement(statement);
         mayHaveNewSettings |= SET.matcher(statement).lookingAt();
         if (SAVEPOINT.matcher(statement).lookingAt()) {
@@ -99,6 +108,9 @@ public final class SessionConnection {
         view.beforeStatement();
         if (!(session instanceof EventSource) && !observesCompletion && session.isTransactionInProgress()) {
             observeCompletion();
+            if (isAutoCommit(connection)) {
+                barrier.close();
+            }
         }
     }
 

@@ -505,6 +505,9 @@ public final class SessionLocks {
         if (mode == Mode.PER_CHANGE && purpose == Purpose.WRITE) {
             connection.get().afterWriteWithoutTransaction();
         }
+        if (!successful) {
+            lock.beforeRollbackRelease();
+        }
         LockId held = lock.heldId();
         if (held != null) {
             if (!successful || (mode == Mode.PER_CHANGE && connection.get().hasImplicitWrites())) {

@@ -34,6 +34,11 @@ final class TransactionLock {
     /** Whether a {@link CommitBarrier} has yet to acquire the lock. */
     private boolean isPostponed;
 
+    /** Keeps a rollback from waiting for a store that has just failed the commit. */
+    private boolean hasTriedPostponed;
+
+    private final Runnable atBarrier = this::acquirePostponed;
+
     private @Nullable LockId lock;
     /** The store's generation when the lock was first requested. */
     private long lockGeneration;
@@ -99,10 +104,8 @@ final class TransactionLock {
                     connection.view().onFlush(FlushedKeys.allOf(role));
                 }
             });
-            if (!isPostponed) {
-                isPostponed = true;
-                barrier.postpone(this::acquirePostponed);
-            }
+            isPostponed = true;
+            barrier.postpone(atBarrier);
         } else if (isPostponed) {
             acquirePostponed();
         } else {
@@ -112,12 +115,30 @@ final class TransactionLock {
 
     private void acquirePostponed() {
         if (isPostponed) {
+            hasTriedPostponed = true;
             for (LockRequest part : allLocks.get().split(KEYS_PER_COMMAND)) {
                 if (unlocked == null) {
                     acquireOrProceed(part);
                 }
             }
             isPostponed = false;
+        }
+    }
+
+    /** Acquires a postponed lock as a best effort, because a procedure or a table without transactions may have kept the changes. */
+    void beforeRollbackRelease() {
+        if (!isPostponed || hasTriedPostponed || store.store().outage() != null) {
+            return;
+        }
+        lock = store.newLockId();
+        markFirstRequest();
+        try {
+            for (LockRequest part : allLocks.get().split(KEYS_PER_COMMAND)) {
+                acquire(lock, part, null);
+            }
+        } catch (StoreException | CacheException e) {
+            store.locks().abandon(lock);
+            lock = null;
         }
     }
 
@@ -189,6 +210,13 @@ final class TransactionLock {
                 lockGeneration = generation;
             }
             return failed;
+        } catch (CacheException e) {
+            if (sent == null) {
+                throw e;
+            }
+            store.locks().abandon(id); // a pause or a clock jump may have expired the early lock
+            lock = null;
+            return acquireOrProceed(request);
         } catch (StoreException e) {
             if (isFirst) {
                 lock = null;
@@ -247,6 +275,7 @@ final class TransactionLock {
     /** Completes an unlocked write, and forgets the lock, which the caller has released. */
     void reset() {
         shape.finish(false);
+        hasTriedPostponed = false;
         isPostponed = false;
         if (early != null) {
             early.release();
