@@ -74,6 +74,8 @@
     <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC ${test.jvm.pages}</test.jvm.tuning>
     <!-- Set by .ci/run where the kernel offers huge pages. -->
     <test.jvm.pages/>
+    <!-- Tests count SQL statements, and on a busy machine the deadline would turn hits into misses. -->
+    <test.read.timeout>-Dhibernate.cache.concord.read-timeout=off</test.read.timeout>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
     <!-- The automatic module name; each published module overrides it. -->
@@ -1067,7 +1069,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.tuning} -Dtest.sample.divisor=${test.sample.divisor} ${test.jvm.arguments} @{coverage.agent}</argLine>
+            <argLine>${test.jvm.tuning} -Dtest.sample.divisor=${test.sample.divisor} ${test.read.timeout} ${test.jvm.arguments} @{coverage.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <excludedGroups>${test.excluded}</excludedGroups>
@@ -1077,7 +1079,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.tuning} -Dtest.sample.divisor=${test.sample.divisor} ${test.jvm.arguments} @{coverage.agent}</argLine>
+            <argLine>${test.jvm.tuning} -Dtest.sample.divisor=${test.sample.divisor} ${test.read.timeout} ${test.jvm.arguments} @{coverage.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <excludedGroups>${test.excluded}</excludedGroups>

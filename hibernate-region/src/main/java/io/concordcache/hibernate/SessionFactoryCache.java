@@ -238,7 +238,7 @@ final class SessionFactoryCache implements RegionContext {
     <R extends BaseRegion> R register(R region) {
         synchronized (regions) {
             if (isReady) {
-                region.open();
+                store().runInTime(region::open);
             }
             regions.add(region);
         }

@@ -1,6 +1,7 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.commit.CircuitBreaker;
+import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.RefusedLinkException;
 import io.concordcache.raft.link.ResponseMapper;
@@ -462,6 +463,7 @@ final class ServerPool {
         if (level == ReadLevel.LINEARIZABLE || System.nanoTime() - answeredAt > REACHABLE_NANOS) {
             breaker.check();
         }
+        ReadDeadline.check();
     }
 
     /** Returns the timeout per member for a call with this overall timeout. */

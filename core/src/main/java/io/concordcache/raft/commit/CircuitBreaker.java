@@ -137,18 +137,18 @@ public final class CircuitBreaker implements AutoCloseable {
         });
     }
 
-    /** As {@link Future#get(long, TimeUnit)}, and periodically runs an action, which may abort the wait by throwing. */
+    /** As {@link Future#get(long, TimeUnit)}, and periodically runs an action, which may abort the wait by throwing, as may a {@link ReadDeadline}. */
     public static <T extends @Nullable Object> T poll(Future<T> answer, long timeoutNanos, Runnable meanwhile)
             throws InterruptedException, ExecutionException, TimeoutException {
         long deadline = System.nanoTime() + timeoutNanos;
         for (long left = timeoutNanos; left > POLL_NANOS; left = deadline - System.nanoTime()) {
             try {
-                return answer.get(POLL_NANOS, TimeUnit.NANOSECONDS);
+                return answer.get(ReadDeadline.limit(answer, POLL_NANOS), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
                 meanwhile.run();
             }
         }
-        return answer.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        return answer.get(ReadDeadline.limit(answer, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
     }
 
     private void startProbe(long sinceNanos) {

@@ -195,6 +195,14 @@ public final class WritePipeline {
         return Answers.await(submit(command), operationTimeout).get(0);
     }
 
+    /** As {@link #execute}, for a command that only a read needs, and so within its {@link ReadDeadline}. */
+    public Outcome executeForRead(Command command) {
+        ReadDeadline.check();
+        CompletableFuture<List<Outcome>> outcomes = ReadDeadline.exempt(() -> submit(command));
+        var unused = ReadDeadline.limit(outcomes, operationTimeout.toNanos());
+        return Answers.await(outcomes, operationTimeout).get(0);
+    }
+
     public List<Outcome> executeAll(Command.Batch batch) {
         return Answers.await(submit(batch), operationTimeout);
     }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses and formats durations: a whole number with a unit, such as {@code 250ms}, {@code 30s}, {@code 5 m}, {@code 2h}
@@ -82,5 +83,31 @@ public final class Durations {
             }
         }
         return duration.toString();
+    }
+
+    /**
+     * Parses a read timeout. Returns zero for {@code auto}, and null for {@code off}, which YAML turns into {@code false}.
+     *
+     * @throws IllegalArgumentException if it is invalid; the message names the setting
+     */
+    public static @Nullable Duration parseReadTimeout(String setting, String text) {
+        String word = text.strip();
+        if (word.equalsIgnoreCase("off") || word.equals("false")) {
+            return null;
+        }
+        if (word.equalsIgnoreCase("auto")) {
+            return Duration.ZERO;
+        }
+        String problem = setting + " is '" + text + "'; expected auto, off or 1ms to 1m";
+        Duration time;
+        try {
+            time = parse(word);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(problem, e);
+        }
+        if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofMinutes(1)) > 0) {
+            throw new IllegalArgumentException(problem);
+        }
+        return time;
     }
 }

@@ -22,6 +22,7 @@ final class Database {
                 .applySetting("hibernate.cache.concord.uri", store)
                 .applySetting("hibernate.cache.concord.max-entries", "unlimited")
                 // end::settings[]
+                .applySetting("hibernate.cache.concord.read-timeout", "off") // keeps the SQL counts repeatable
                 .applySetting("hibernate.connection.url", url)
                 .applySetting("hibernate.hbm2ddl.auto", "update")
                 .applySetting("hibernate.generate_statistics", "true")

@@ -243,7 +243,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         return storesValues()
                 && region.isUsable()
                 && context().freshness().allows(role, false)
-                && region.value(bytes(key), tag.get(), region.prepareRead(bytes(key))) != null;
+                && region.contains(bytes(key), tag.get());
     }
 
     @Override

@@ -103,8 +103,9 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
                 || TransactionSync.of(session).locks().isPending(handle(), bytes)) {
             return 0;
         }
-        return compare(
-                rowVersion, key, region().value(bytes, tag(), region().prepareRead(bytes))); // a peek may be stale
+        // A peek may be stale, but is all that is known if the read times out.
+        Object cached = region().value(bytes, tag(), region().prepareRead(bytes));
+        return compare(rowVersion, key, cached != null ? cached : region().reader().peek(bytes, tag()));
     }
 
     private int compare(long rowVersion, RegionKey key, @Nullable Object cached) {

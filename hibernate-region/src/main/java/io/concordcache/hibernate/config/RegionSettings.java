@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.config;
 
 import io.concordcache.hibernate.mapping.SqlNames;
+import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.config.CacheResolver.Source;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.Durations;
@@ -43,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  *     the same time again. If too short, a transaction that takes longer from flush to commit is rolled back. If too
  *     long, a crashed transaction's rows stay uncached for that long. 1 s to 1 h, default 60 s
  * @param awaitUnlock false to let a commit return before its new state is cached; true by default
+ * @param readTimeout how long a read waits for a cluster: 1 ms to 1 m, {@link ReadDeadline#ADAPTIVE} (the default), or null for the
+ *     operation timeout. If too short, hits are lost
  * @param outboxPoll how often a node polls the outbox under {@link LockFailurePolicy#OUTBOX}. 50 ms to 1 m, default 1 s
  * @param sqlChanges the invalidation of changes by plain SQL; off by default
  * @param namespace separates application versions that run side by side: values from another namespace are misses, but
@@ -67,6 +70,7 @@ public record RegionSettings(
         LockFailurePolicy onUnavailable,
         Duration lockTimeout,
         boolean awaitUnlock,
+        @Nullable Duration readTimeout,
         Duration outboxPoll,
         SqlChangeSettings sqlChanges,
         String namespace,
@@ -115,6 +119,7 @@ public record RegionSettings(
     private static final String ON_UNAVAILABLE = "on-unavailable";
     private static final String LOCK_TIMEOUT = "lock-timeout";
     private static final String AWAIT_UNLOCK = "await-unlock";
+    private static final String READ_TIMEOUT = "read-timeout";
     private static final String OUTBOX_POLL = "outbox-poll";
     private static final String SQL_CHANGES = "sql-changes";
     public static final String SQL_CHANGES_NAME = PREFIX + SQL_CHANGES;
@@ -141,6 +146,7 @@ public record RegionSettings(
             ON_UNAVAILABLE,
             LOCK_TIMEOUT,
             AWAIT_UNLOCK,
+            READ_TIMEOUT,
             OUTBOX_POLL,
             SQL_CHANGES,
             SQL_CHANGES_TABLES,
@@ -197,6 +203,7 @@ public record RegionSettings(
                 parseEnum(ours, ON_UNAVAILABLE, LockFailurePolicy.FAIL),
                 parse(ours, LOCK_TIMEOUT, Duration.ofSeconds(60), between(SHORTEST_LOCK, LONGEST_LOCK), "1s to 1h"),
                 parse(ours, AWAIT_UNLOCK, true, RegionSettings::parseBoolean, "true or false"),
+                parseReadTimeout(ours.get(READ_TIMEOUT)),
                 parse(ours, OUTBOX_POLL, Duration.ofSeconds(1), between(SHORTEST_POLL, LONGEST_POLL), "50ms to 1m"),
                 parseSqlChanges(ours),
                 parse(ours, NAMESPACE, "", Function.identity(), "a word"),
@@ -243,6 +250,14 @@ public record RegionSettings(
                 throw new CacheException(PREFIX + QUERY_EXCLUDED_TABLES + " names '" + table
                         + "', which is not a mapped table; the tables are " + mapped);
             }
+        }
+    }
+
+    private static @Nullable Duration parseReadTimeout(@Nullable Object value) {
+        try {
+            return value == null ? ReadDeadline.ADAPTIVE : Durations.parseReadTimeout(PREFIX + READ_TIMEOUT, value.toString());
+        } catch (IllegalArgumentException e) {
+            throw new CacheException(String.valueOf(e.getMessage()), e);
         }
     }
 

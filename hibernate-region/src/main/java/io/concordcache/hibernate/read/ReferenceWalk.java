@@ -6,7 +6,6 @@ import io.concordcache.hibernate.compat.FetchPlans;
 import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionReader;
-import io.concordcache.hibernate.store.BestEffort;
 import io.concordcache.hibernate.transaction.RegionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
@@ -300,7 +299,7 @@ final class ReferenceWalk {
         CompletableFuture<?>[] sent =
                 chunks.stream().map(Chunk::entries).filter(Objects::nonNull).toArray(CompletableFuture<?>[]::new);
         if (sent.length > 0) {
-            BestEffort.await(CompletableFuture.allOf(sent));
+            byRegion.keySet().iterator().next().context().store().awaitInTime(sent);
             byRegion.keySet().forEach(region -> region.recordWaitSince(began));
         }
         chunks.forEach(this::onPrefetched);

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.region;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionConfiguration;
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.store.BestEffort;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.store.StoreFailures;
@@ -286,14 +287,24 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
     public final @Nullable Object value(Bytes key, long tag, boolean isLocal, LongPredicate isVisible) {
         OpenCache from = opened();
         long began = isLocal ? 0 : System.nanoTime();
-        Object value = from.reader.value(key, tag, isVisible);
+        Object value = from.writer.isOverdue(key) ? null : from.reader.value(key, tag, isVisible);
         if (!isLocal) {
             recordWaitSince(began);
         }
-        if (value == null) {
+        if (value == null && !store().isSlow()) {
             from.writer.forgetSent(key);
         }
         return value;
+    }
+
+    /** Returns whether a value is cached. Has no read deadline, because an application may evict only what it finds. */
+    public final boolean contains(Bytes key, long tag) {
+        writer().awaitPending(key, BestEffort::await);
+        boolean isCached = reader().contains(key, tag);
+        if (!isCached) {
+            writer().forgetSent(key);
+        }
+        return isCached;
     }
 
     @Override
@@ -332,7 +343,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
     public final void evictStale(List<Bytes> keys) {
         if (isUsable() && !keys.isEmpty()) {
             keys.forEach(this::offerEviction);
-            writer().awaitPending(keys.get(keys.size() - 1));
+            writer().awaitPending(keys.get(keys.size() - 1), BestEffort::await);
         }
     }
 

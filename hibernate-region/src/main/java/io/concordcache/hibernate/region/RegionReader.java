@@ -61,13 +61,13 @@ public final class RegionReader {
 
     /** Returns whether a value is cached, as far as this node knows without a round trip. Only a hint. */
     public boolean containsLocally(Bytes key, long tag) {
-        Entry entry = store.read(region, () -> reader.peek(key));
+        Entry entry = store.readInTime(region, () -> reader.peek(key));
         return entry != null && ValueCodec.hasTag(entry.value(), tag);
     }
 
     /** Returns the value that this node has, or null. Only a hint: it may be stale. */
     public @Nullable Object peek(Bytes key, long tag) {
-        Entry entry = store.read(region, () -> reader.peek(key));
+        Entry entry = store.readInTime(region, () -> reader.peek(key));
         if (entry == null) {
             return null;
         }
@@ -79,19 +79,25 @@ public final class RegionReader {
 
     /** See {@link EntryReader#prefetch}. */
     public @Nullable CompletableFuture<List<@Nullable Entry>> prefetch(List<Bytes> keys) {
-        return store.read(region, () -> reader.prefetch(keys));
+        return store.isSlow() ? null : store.read(region, () -> reader.prefetch(keys));
     }
 
     /** Returns the entry by a linearizable read, or null. */
     @Nullable
     Entry entry(Bytes key) {
-        return store.read(region, () -> reader.get(key, ReadLevel.LINEARIZABLE));
+        return store.readInTime(region, () -> reader.get(key, ReadLevel.LINEARIZABLE));
+    }
+
+    /** Returns whether a value is cached, by a linearizable read without the read deadline. */
+    boolean contains(Bytes key, long tag) {
+        Entry entry = store.read(region, () -> reader.get(key, ReadLevel.LINEARIZABLE));
+        return entry != null && values.read(region.getName(), tag, entry.value()) != null;
     }
 
     /** As {@link #entry} for the first key. The others are read into the near cache, if there is one. */
     @Nullable
     Entry firstOf(List<Bytes> keys) {
-        return store.read(region, () -> {
+        return store.readInTime(region, () -> {
             List<@Nullable Entry> all = reader.getAll(keys, ReadLevel.LINEARIZABLE);
             return all == null ? reader.get(keys.get(0), ReadLevel.LINEARIZABLE) : all.get(0);
         });

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,9 @@ public final class RegionWriter {
     private record Pending(CompletableFuture<?> done, boolean isLoad) {}
 
     private final Map<Bytes, Pending> pending = new ConcurrentHashMap<>();
+
+    /** The writes in flight that a read has stopped waiting for, and that may remove a stale entry. */
+    private final Map<Bytes, Pending> overdue = new ConcurrentHashMap<>();
 
     RegionWriter(StoreConnection store, RegionHandle region, EntryReader reader, @Nullable SentLoadTracker sent) {
         this.store = store;
@@ -74,7 +78,8 @@ public final class RegionWriter {
                     }
                     return outcomes;
                 });
-        remember(key, new Pending(settle(key, queued, () -> DONE), true));
+        Pending earlier = pending.get(key); // an eviction must not be forgotten along with the load that follows it
+        remember(key, new Pending(settle(key, queued, () -> DONE), earlier == null || earlier.isLoad));
         transaction.reads().onLoadQueued();
         return true;
     }
@@ -152,11 +157,27 @@ public final class RegionWriter {
 
     /** Waits for this node's write of the key, if one is in flight. After a timeout, nobody waits for the loads now in flight. */
     public void awaitPending(Bytes key) {
+        if (isPending(key)) {
+            awaitPending(key, store::awaitInTime);
+        }
+    }
+
+    /** Returns whether the key must be a miss, because its eviction or replacement has outlasted a wait. */
+    boolean isOverdue(Bytes key) {
+        Pending write = overdue.get(key);
+        return write != null && !write.done.isDone();
+    }
+
+    /** @param wait returns false after a timeout */
+    void awaitPending(Bytes key, Predicate<CompletableFuture<?>> wait) {
         Pending write = pending.get(key);
         if (write != null && !write.done.isDone()) {
             long began = System.nanoTime();
             store.loads().flush();
-            if (!BestEffort.await(write.done)) {
+            if (!wait.test(write.done)) {
+                if (!write.isLoad && !write.equals(overdue.put(key, write))) {
+                    var unused = write.done.whenComplete((outcomes, failure) -> overdue.remove(key, write));
+                }
                 pending.values().removeIf(Pending::isLoad);
             }
             region.recordWaitSince(began);
@@ -178,7 +199,7 @@ public final class RegionWriter {
         if (tracker == null || !tracker.contains(key, value)) {
             return false;
         }
-        if (isPending(key) || !transaction.reads().of(region).isFirstVerification()) {
+        if (isPending(key) || store.isSlow() || !transaction.reads().of(region).isFirstVerification()) {
             return true;
         }
         CompletableFuture<List<@Nullable Entry>> read = store.read(region, () -> reader.prefetch(List.of(key)));
@@ -188,7 +209,8 @@ public final class RegionWriter {
                     tracker.clear();
                 }
             });
-        } else if (store.read(region, () -> reader.get(key, ReadLevel.LINEARIZABLE)) == null) { // without read leases
+        } else if (store.readInTime(region, () -> reader.get(key, ReadLevel.LINEARIZABLE)) == null
+                && !store.isSlow()) { // without read leases
             tracker.clear();
         }
         return tracker.contains(key, value);

@@ -51,6 +51,10 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
             return Long.MAX_VALUE;
         }
         boolean isLocal = prepareRead(space);
+        if (writer().isOverdue(space)) {
+            counters().miss();
+            return Long.MAX_VALUE;
+        }
         Entry entry = isLocal
                 ? reader().entry(space)
                 : readRemote(space, transaction.reads().query());
@@ -59,6 +63,9 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
             return transaction.view().shows(entry.version()) ? entry.version() : Long.MAX_VALUE;
         }
         counters().miss();
+        if (store().isSlow()) {
+            return Long.MAX_VALUE;
+        }
         // Not mapped, cleared, or a writer's lock expired: recreate the entry unless it is locked.
         var unused = store().offer(this, new Command.PutFromLoad(slot(space), store().now(), Bytes.EMPTY));
         return Long.MAX_VALUE;

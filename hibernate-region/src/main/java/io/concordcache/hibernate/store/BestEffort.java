@@ -16,8 +16,12 @@ public final class BestEffort {
 
     /** Waits for a request to complete or fail. Returns false after a timeout. */
     public static boolean await(CompletableFuture<?> request) {
+        return await(request, TIMEOUT_MILLIS);
+    }
+
+    static boolean await(CompletableFuture<?> request, long timeoutMillis) {
         try {
-            var unused = request.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = request.get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             LOG.debug("A load or a prefetch has failed", e);
         } catch (TimeoutException e) {

@@ -4,6 +4,7 @@ import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.MicroProfileSettings;
 import io.concordcache.hibernate.config.RegionConfiguration;
 import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.ManagerUri;
@@ -26,6 +27,7 @@ import io.concordcache.raft.store.StoreException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -67,6 +69,9 @@ public final class StoreConnection implements AutoCloseable {
     private final StoreFailures failures;
     private final LockClient locks;
 
+    /** Null on a single node, and if it is switched off. */
+    private final @Nullable ReadDeadline deadline;
+
     /** Regions that were destroyed, or could not be opened yet. */
     private final Set<RegionHandle> reopening = ConcurrentHashMap.newKeySet();
 
@@ -95,6 +100,10 @@ public final class StoreConnection implements AutoCloseable {
         this.clearer = new RoleClearer(store, timer, this::newLockId);
         this.recovery = new RegionRecovery(store, clearer, timer, settings.lockTimeout());
         this.failures = new StoreFailures(store);
+        Duration readTimeout = settings.readTimeout();
+        this.deadline = readTimeout == null || !store.isClustered()
+                ? null
+                : new ReadDeadline(store, readTimeout, RegionSettings.PREFIX + "read-timeout");
         this.locks = new LockClient(
                 store,
                 settings,
@@ -244,12 +253,51 @@ public final class StoreConnection implements AutoCloseable {
         } catch (StoreException e) {
             if (StoreCacheHandle.isMissing(e)) {
                 reopenLater(region);
-            } else {
+            } else if (!ReadDeadline.isCauseOf(e)) {
                 failures.warn(
                         "Region " + region.getName() + " cannot be read; sessions read from the database instead", e);
             }
             return null;
         }
+    }
+
+    /** As {@link #read}, within the read deadline. Null never proves that a key is absent. */
+    public <T> @Nullable T readInTime(RegionHandle region, Supplier<@Nullable T> read) {
+        ReadDeadline limit = deadline;
+        return limit == null ? read(region, read) : read(region, () -> limit.<@Nullable T>call(read));
+    }
+
+    /** Waits for requests that a read depends on; the read deadline starts again with each response. Returns false after a timeout. */
+    public boolean awaitInTime(CompletableFuture<?>... requests) {
+        return deadline == null
+                ? BestEffort.await(CompletableFuture.allOf(requests))
+                : Arrays.stream(requests).allMatch(deadline::await);
+    }
+
+    /** Runs a task that a read depends on. After the read deadline it continues in the background, and its failure is ignored. */
+    public void runInTime(Runnable task) {
+        if (deadline == null) {
+            task.run();
+            return;
+        }
+        CompletableFuture<@Nullable RuntimeException> end = new CompletableFuture<>();
+        runLater(() -> {
+            try {
+                task.run();
+                end.complete(null);
+            } catch (RuntimeException e) {
+                end.complete(e);
+            }
+        });
+        RuntimeException failure = awaitInTime(end) ? end.join() : null;
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    /** See {@link ReadDeadline#isBypassing}. */
+    public boolean isSlow() {
+        return deadline != null && deadline.isBypassing();
     }
 
     /** Opens a region in the background, as soon as there is no outage. */
@@ -324,8 +372,10 @@ public final class StoreConnection implements AutoCloseable {
     /** As {@link #now}, but after this thread's pending unlocks, which would make the store reject the transaction's loads. */
     public long nowAfterOwnUnlocks() {
         CompletableFuture<?> unlocks = PendingUnlocks.takeOwn();
-        if (unlocks != null) {
-            BestEffort.await(unlocks);
+        if (unlocks != null && deadline == null && settings.readTimeout() != null) {
+            BestEffort.await(unlocks, ReadDeadline.MIN_ADAPTIVE_MILLIS); // they may go to another factory's cluster
+        } else if (unlocks != null) {
+            awaitInTime(unlocks);
         }
         return now();
     }

@@ -2,6 +2,7 @@ package io.concordcache.raft.member.read;
 
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.LeaderClock;
+import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
@@ -127,6 +128,7 @@ public final class ReadConsistency {
 
     private void awaitBarrier(Duration timeout) {
         breaker.check();
+        ReadDeadline.check();
         CompletableFuture<Void> pass = barrier.await();
         try {
             breaker.await(pass, System.nanoTime(), timeout.toNanos());
@@ -164,10 +166,8 @@ public final class ReadConsistency {
     /** Waits until this replica has applied the entry at this index, which a client has seen on another member. */
     public void awaitApplied(long index) {
         try {
-            var unused = replica.stateMachine()
-                    .applied()
-                    .await(index)
-                    .get(operationTimeout.toMillis(), TimeUnit.MILLISECONDS);
+            CompletableFuture<Long> applied = replica.stateMachine().applied().await(index);
+            var unused = applied.get(ReadDeadline.limit(applied, operationTimeout.toNanos()), TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException e) {
             throw new StoreUnavailableException("not read: this member lags behind what the caller has seen", e);
         } catch (InterruptedException e) {
@@ -184,7 +184,7 @@ public final class ReadConsistency {
         }
         CompletableFuture<Long> loaded = from.applied().await(before + 1);
         try {
-            var unused = loaded.get(operationTimeout.toMillis(), TimeUnit.MILLISECONDS);
+            var unused = loaded.get(ReadDeadline.limit(loaded, operationTimeout.toNanos()), TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException e) {
             replica.checkReadable();
             throw new StoreUnavailableException("not read: this member is loading a snapshot; try again", e);
@@ -308,7 +308,7 @@ public final class ReadConsistency {
 
     /** Appends a tick, which advances the cluster time and expires due entries; blocks until it is applied locally. */
     public void advanceTime() {
-        var unused = writes.execute(new Command.Tick());
+        var unused = writes.executeForRead(new Command.Tick());
         clock.forgetPreviousLeader();
     }
 }
