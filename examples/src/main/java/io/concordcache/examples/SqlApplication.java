@@ -39,6 +39,7 @@ final class SqlApplication {
                     .setProperty("hibernate.hbm2ddl.auto", args[2])
                     .setProperty("hibernate.connection.url", in.readLine()) // no argument: it may hold a password
                     .setProperty("hibernate.generate_statistics", "true")
+                    .setProperty("hibernate.cache.concord.read-timeout", "off") // keeps the hits repeatable
                     .buildSessionFactory();
             System.out.println("up");
             in.lines()

@@ -11,20 +11,26 @@ import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.hibernate.CacheMode;
 import org.hibernate.SessionFactory;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /** Tests the reads of a member and of clients while the servers hang. */
 @Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReadTimeoutTest {
     /** Far above the deadline, for a busy machine, but below the operation timeout. */
     private static final Duration LONGEST_READ = Duration.ofSeconds(2);
@@ -38,7 +44,7 @@ class ReadTimeoutTest {
     private LocalCluster cluster;
     private ClientStore client;
 
-    @BeforeEach
+    @BeforeAll
     void start() throws IOException {
         List<Member> ports = LocalCluster.freeMembers("m1", "m2", "m3", "l1", "l2", "l3");
         for (int i = 0; i < 3; i++) {
@@ -49,22 +55,20 @@ class ReadTimeoutTest {
             return RecordCopier.with(settings, Map.of("listen", new InetSocketAddress(listen.host(), listen.port())));
         });
         client = ClientStore.connect(ClientSettings.of("concord", cluster.members()));
-        open(client, 100);
-        open(client, 0);
-        open(cluster.follower(), 100);
+        factories.addAll(List.of(open(client, 100), open(client, 0), open(cluster.follower(), 100)));
     }
 
-    private void open(CacheStore store, int nearEntries) {
-        factories.add(database.open(
+    private SessionFactory open(CacheStore store, int nearEntries) {
+        return database.open(
                 Map.of(
                         "hibernate.cache.region.factory_class", "concord",
                         "hibernate.cache.concord.store", store,
                         "hibernate.cache.concord.read-timeout", "auto",
                         "hibernate.cache.concord.near-cache-max-entries", nearEntries),
-                Item.class));
+                Item.class);
     }
 
-    @AfterEach
+    @AfterAll
     void stop() throws IOException {
         resumed.complete(null);
         factories.forEach(SessionFactory::close);
@@ -109,6 +113,35 @@ class ReadTimeoutTest {
 
         awaitHits("late");
         assertThat(factories.get(0).getCache().contains(Item.class, 2L)).isTrue();
+    }
+
+    @Test
+    void anEntryIsAMissWhileItsReplacementIsOverdue() {
+        SessionFactory writer = factories.get(0);
+        writer.inTransaction(session -> session.persist(new Item(3, "old")));
+        writer.inTransaction(session -> session.doWork(connection -> {
+            try (var statement = connection.createStatement()) {
+                statement.executeUpdate("update Item set name = 'new' where id = 3");
+            }
+        }));
+        CacheStore stalledWrites = (CacheStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {CacheStore.class},
+                (self, method, arguments) -> switch (method.getName()) {
+                    case "submit" -> new CompletableFuture<>();
+                    case "submitLoads" -> Collections.nCopies(((List<?>) arguments[0]).size(), new CompletableFuture<>());
+                    default -> method.invoke(client, arguments);
+                });
+        try (SessionFactory factory = open(stalledWrites, 100)) {
+            Supplier<String> name = () -> factory.fromTransaction(session -> session.find(Item.class, 3L).name);
+            await().until(() -> name.get().equals("old"));
+
+            factory.inTransaction(session -> session.createSelectionQuery("from Item where id = 3", Item.class)
+                    .setCacheMode(CacheMode.REFRESH)
+                    .list());
+
+            assertThat(List.of(name.get(), name.get(), name.get())).containsOnly("new");
+        }
     }
 
     private boolean readAllInTime(String queryRegion) {

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Settings for the cache annotations, supplied as a CDI bean of this type or as system or MicroProfile Config properties with the prefix
@@ -24,13 +25,16 @@ import java.util.stream.Collectors;
  *     {@code on-unavailable}, {@code run-method} or {@code fail}; default {@code run-method}
  * @param replicaLag the maximum lag of the read replicas that {@code @CacheResult} methods may read. No result is cached if its key was written
  *     within that time: property {@code replica-lag-millis}, 0 or more; default 0
+ * @param readTimeout how long a {@code @CacheResult} lookup waits for Concord's cluster before {@code onUnavailable} applies: property
+ *     {@code read-timeout-millis}, 1 to 60000, {@code auto} (zero: 100 ms, or more on a slow network) or {@code off} (null); default {@code off}
  */
 public record AnnotationSettings(
         CreateCaches createCaches,
         boolean statistics,
         Duration snapshotAge,
         OnUnavailable onUnavailable,
-        Duration replicaLag) {
+        Duration replicaLag,
+        @Nullable Duration readTimeout) {
     /** The prefix of the system properties. */
     public static final String PREFIX = "jcache.annotations.";
 
@@ -42,10 +46,11 @@ public record AnnotationSettings(
     private static final String ON_UNAVAILABLE = PREFIX + "on-unavailable";
 
     private static final String REPLICA_LAG = PREFIX + "replica-lag-millis";
+    private static final String READ_TIMEOUT = PREFIX + "read-timeout-millis";
 
     /** The names of all properties, with their prefix. */
     public static final List<String> PROPERTY_NAMES =
-            List.of(CREATE_CACHES, STATISTICS, SNAPSHOT_AGE, ON_UNAVAILABLE, REPLICA_LAG);
+            List.of(CREATE_CACHES, STATISTICS, SNAPSHOT_AGE, ON_UNAVAILABLE, REPLICA_LAG, READ_TIMEOUT);
 
     /** The settings that apply when no property is set. */
     public static final AnnotationSettings DEFAULTS = new AnnotationSettings(CreateCaches.ALL, false);
@@ -71,8 +76,8 @@ public record AnnotationSettings(
     /**
      * Validates the settings.
      *
-     * @throws NullPointerException if an argument is null
-     * @throws IllegalArgumentException if a duration is negative
+     * @throws NullPointerException if an argument other than {@code readTimeout} is null
+     * @throws IllegalArgumentException if a duration is negative, or {@code readTimeout} exceeds a minute
      */
     public AnnotationSettings {
         Objects.requireNonNull(createCaches, "createCaches is null");
@@ -83,6 +88,19 @@ public record AnnotationSettings(
         if (replicaLag.isNegative()) {
             throw new IllegalArgumentException("replicaLag must not be negative: " + replicaLag);
         }
+        if (readTimeout != null && (readTimeout.isNegative() || readTimeout.compareTo(Duration.ofMinutes(1)) > 0)) {
+            throw new IllegalArgumentException("readTimeout must be between zero and a minute: " + readTimeout);
+        }
+    }
+
+    /** Creates settings without a read timeout. */
+    public AnnotationSettings(
+            CreateCaches createCaches,
+            boolean statistics,
+            Duration snapshotAge,
+            OnUnavailable onUnavailable,
+            Duration replicaLag) {
+        this(createCaches, statistics, snapshotAge, onUnavailable, replicaLag, null);
     }
 
     /** Creates settings for a database without read replicas. */
@@ -119,7 +137,21 @@ public record AnnotationSettings(
                 statistics(properties.getProperty(STATISTICS, "false")),
                 millis(properties, SNAPSHOT_AGE),
                 onUnavailable(properties.getProperty(ON_UNAVAILABLE, "run-method")),
-                millis(properties, REPLICA_LAG));
+                millis(properties, REPLICA_LAG),
+                readTimeout(properties.getProperty(READ_TIMEOUT, "off")));
+    }
+
+    private static @Nullable Duration readTimeout(String text) {
+        if (text.matches("[1-9][0-9]{0,4}") && Integer.parseInt(text) <= 60_000) {
+            return Duration.ofMillis(Integer.parseInt(text));
+        }
+        return switch (text) {
+            case "off", "false" -> null; // YAML turns off into false
+            case "auto" -> Duration.ZERO;
+            default ->
+                throw new IllegalArgumentException(
+                        READ_TIMEOUT + " is '" + text + "'; it must be off, auto or 1 to 60000");
+        };
     }
 
     private static OnUnavailable onUnavailable(String text) {

@@ -37,7 +37,7 @@ public final class CacheMethods implements AutoCloseable {
                 new TransactionScopes(components, settings),
                 new AsyncCompletions(),
                 new SingleFlight(),
-                new OutagePolicy(settings.onUnavailable()));
+                new OutagePolicy(settings.onUnavailable(), settings.readTimeout()));
         this.namedCaches = new NamedCacheResolverFactory(components::cacheManager, settings.createCaches());
         this.counters = meters == null && settings.statistics() ? new MethodCounters() : null;
         this.meters = meters != null ? meters : counters != null ? counters : method -> MethodMeter.NONE;

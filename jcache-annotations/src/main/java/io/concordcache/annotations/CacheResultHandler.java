@@ -137,7 +137,7 @@ final class CacheResultHandler<A extends Annotation> {
 
     private <V> @Nullable V cached(Cache<GeneratedCacheKey, V> cache, GeneratedCacheKey key) {
         try {
-            V value = cache.get(key);
+            V value = outages.lookUp(cache, key);
             outages.onLookupSucceeded(cache);
             return value;
         } catch (RuntimeException e) {

@@ -3,6 +3,7 @@ package io.concordcache.annotations;
 import io.concordcache.transactions.CacheAccess;
 import io.concordcache.transactions.CacheFailures;
 import io.concordcache.transactions.CacheTarget;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +16,18 @@ final class OutagePolicy {
     private static final System.Logger LOG = System.getLogger(OutagePolicy.class.getName());
 
     private final AnnotationSettings.OnUnavailable choice;
+    private final @Nullable Duration readTimeout;
     private final AtomicBoolean warned = new AtomicBoolean();
 
-    OutagePolicy(AnnotationSettings.OnUnavailable choice) {
+    OutagePolicy(AnnotationSettings.OnUnavailable choice, @Nullable Duration readTimeout) {
         this.choice = choice;
+        this.readTimeout = readTimeout;
+    }
+
+    /** Reads a value within the read timeout, if there is one. */
+    @SuppressWarnings("unchecked") // it is that cache's value
+    <K, V> @Nullable V lookUp(Cache<K, V> cache, K key) {
+        return readTimeout == null ? cache.get(key) : (V) CacheAccess.of(cache).get(key, readTimeout);
     }
 
     CacheTarget.OnUnstorable onUnstorable() {
@@ -33,7 +42,7 @@ final class OutagePolicy {
             return false;
         }
         meter.fallback();
-        if (!warned.get() && warned.compareAndSet(false, true)) {
+        if (!warned.get() && !CacheFailures.isReadTimeout(failure) && warned.compareAndSet(false, true)) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "@CacheResult methods run without their caches until the store is available again ({0}on-unavailable): {1}",

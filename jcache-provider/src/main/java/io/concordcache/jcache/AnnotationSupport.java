@@ -3,6 +3,7 @@ package io.concordcache.jcache;
 import io.concordcache.jcache.operation.CacheUpdate;
 import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.Refresher;
+import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.config.SingleNodeFilterMode;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
@@ -83,8 +84,28 @@ public final class AnnotationSupport {
 
     /** Like {@link ConcordCache#get(Object, Function)}, but never runs this loader in the background. */
     public @Nullable Object getOrLoad(Object key, Supplier<@Nullable Object> loader) {
+        return getOrLoad(key, null, loader);
+    }
+
+    /** The same with a read timeout, as for {@link #get}. */
+    public @Nullable Object getOrLoad(Object key, @Nullable Duration readTimeout, Supplier<@Nullable Object> loader) {
+        ReadDeadline deadline = manager().readDeadline(readTimeout);
         return cache.<@Nullable Object>traced(
-                "get", () -> cache.getOrLoad(key, open.refreshByLoader, missed -> loader.get()));
+                "get", () -> cache.getOrLoad(key, open.refreshByLoader, deadline, missed -> loader.get()));
+    }
+
+    /**
+     * Like {@link ConcordCache#get(Object)}, but fails as in an outage if a cluster is slow.
+     *
+     * @param readTimeout zero to adapt it to the usual response time
+     */
+    public @Nullable Object get(Object key, Duration readTimeout) {
+        return cache.read(key, null, manager().readDeadline(readTimeout));
+    }
+
+    /** Returns whether a read timeout has caused this failure, which is then already logged. */
+    public static boolean isReadTimeout(Throwable failure) {
+        return ReadDeadline.isCauseOf(failure);
     }
 
     /** Returns whether the cache has refresh-ahead, but no loader for it. */

@@ -9,6 +9,7 @@ import io.concordcache.jcache.operation.ProcessorPath;
 import io.concordcache.jcache.operation.ReadPath;
 import io.concordcache.jcache.operation.WritePath;
 import io.concordcache.jcache.operation.WritePath.WriteResult;
+import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command.Returning;
@@ -137,20 +138,22 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     @Override
     @SuppressWarnings("NullAway") // the interface specifies null for no value
     public V get(K key) {
-        return read(key, null);
+        return read(key, null, null);
     }
 
     /** Like {@link #get(Object)}, but with the given consistency level instead of the cache's default. */
     @SuppressWarnings("NullAway") // null for no value, as above
     public V get(K key, ReadLevel level) {
-        return read(key, level);
+        return read(key, level, null);
     }
 
     @Nullable
-    V read(K key, @Nullable ReadLevel level) {
+    V read(K key, @Nullable ReadLevel level, @Nullable ReadDeadline deadline) {
         checkOpen(key);
         long started = statistics.start();
-        V value = reads.find(key, level, open.refreshByLoader);
+        V value = deadline == null
+                ? reads.find(key, level, open.refreshByLoader)
+                : reads.findWithin(deadline, key, level, open.refreshByLoader);
         recordReads(value == null ? 0 : 1, value == null ? 1 : 0, started);
         return value == null && reads.mayLoad()
                 ? events.<@Nullable V>awaitingListeners(key, () -> open.loads.readThrough(key))
@@ -445,15 +448,15 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
      *     for the same load
      */
     public @Nullable V get(K key, Function<? super K, ? extends @Nullable V> loader) {
-        return getOrLoad(key, open.refresher == null ? null : open.refresher.with(loader), loader);
+        return getOrLoad(key, open.refresher == null ? null : open.refresher.with(loader), null, loader);
     }
 
     final @Nullable V getOrLoad(
-            K key, ReadPath.@Nullable HitListener<K> hits, Function<? super K, ? extends @Nullable V> loader) {
+            K key, ReadPath.@Nullable HitListener<K> hits, @Nullable ReadDeadline deadline, Function<? super K, ? extends @Nullable V> loader) {
         checkOpen(key);
         Objects.requireNonNull(loader, "the loader is null");
         long started = statistics.start();
-        V value = reads.find(key, null, hits);
+        V value = deadline == null ? reads.find(key, null, hits) : reads.findWithin(deadline, key, null, hits);
         recordReads(value == null ? 0 : 1, value == null ? 1 : 0, started);
         return value != null ? value : events.<@Nullable V>awaitingListeners(key, () -> open.loads.load(key, loader));
     }

@@ -4,6 +4,7 @@ import io.concordcache.jcache.async.AsyncThreads;
 import io.concordcache.jcache.management.CacheBeans;
 import io.concordcache.jcache.operation.ExceptionTranslator;
 import io.concordcache.jcache.operation.UserCallbackFactory;
+import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.config.CacheNames;
 import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.config.ConcordSettings;
@@ -67,6 +68,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private final URI uri;
     private final ClassLoader loader;
     private final Properties properties;
+    private final Map<java.time.Duration, ReadDeadline> readDeadlines = new ConcurrentHashMap<>();
     private final ConcordSettings settings;
     private final Set<String> homeOnly = ConcurrentHashMap.newKeySet();
     private final PendingStore pendingStore;
@@ -138,6 +140,15 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     public CacheStore store() {
         checkOpen();
         return node().store();
+    }
+
+    /** Returns the deadline that the annotated methods with this timeout share; null without a timeout, and on a single node. */
+    @Nullable
+    ReadDeadline readDeadline(java.time.@Nullable Duration timeout) {
+        return timeout == null || !store().isClustered()
+                ? null
+                : readDeadlines.computeIfAbsent(
+                        timeout, first -> new ReadDeadline(store(), first, "the annotations' read-timeout"));
     }
 
     NodeRegistry.Node node() {

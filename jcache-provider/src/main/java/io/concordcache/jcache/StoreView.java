@@ -1,5 +1,6 @@
 package io.concordcache.jcache;
 
+import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
@@ -136,7 +137,7 @@ final class StoreView implements CacheStore {
         try {
             return call.apply(now);
         } catch (RequestRejectedException e) {
-            if (!StoreCacheHandle.isMissing(e) || !recreateIfLost(now)) {
+            if (!StoreCacheHandle.isMissing(e) || !ReadDeadline.exempt(() -> recreateIfLost(now))) {
                 throw e;
             }
             return call.apply(recreator.id());

@@ -1,5 +1,6 @@
 package io.concordcache.jcache;
 
+import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.Tracing;
@@ -75,9 +76,9 @@ final class TracedCache<K, V> extends ConcordCache<K, V> {
 
     @Override
     @Nullable
-    V read(K key, @Nullable ReadLevel level) {
+    V read(K key, @Nullable ReadLevel level, @Nullable ReadDeadline deadline) {
         V near = readNear(key, level);
-        return near != null ? near : this.<@Nullable V>traced("get", () -> super.read(key, level));
+        return near != null ? near : this.<@Nullable V>traced("get", () -> super.read(key, level, deadline));
     }
 
     @Override

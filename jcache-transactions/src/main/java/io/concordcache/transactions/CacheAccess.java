@@ -73,6 +73,11 @@ public interface CacheAccess {
 
     Cache<Object, Object> cache();
 
+    /** Reads a value, and fails as in an outage if Concord's cluster is slower than the timeout. Zero adapts it to the usual response time. */
+    default @Nullable Object get(Object key, Duration readTimeout) {
+        return cache().get(key);
+    }
+
     /** Returns an object that is equal for all keys of one entry. Throws if the cache cannot store the key. */
     Object id(Object key);
 

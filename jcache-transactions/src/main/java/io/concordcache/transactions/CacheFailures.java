@@ -20,6 +20,11 @@ public final class CacheFailures {
     }
 
     /** The provider logs this. */
+    public static boolean isReadTimeout(Throwable failure) {
+        return HAS_CONCORD && ConcordAccess.isReadTimeout(failure);
+    }
+
+    /** The provider logs this. */
     public static boolean isStoreFull(Throwable failure) {
         return HAS_CONCORD && ConcordAccess.isStoreFull(failure);
     }

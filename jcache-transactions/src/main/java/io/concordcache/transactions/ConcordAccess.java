@@ -55,6 +55,15 @@ record ConcordAccess(ConcordCache<Object, Object> cache, AnnotationSupport suppo
                                 && rejected.reason() == RequestRejectedException.Reason.KEY_TOO_LARGE));
     }
 
+    static boolean isReadTimeout(Throwable failure) {
+        return AnnotationSupport.isReadTimeout(failure);
+    }
+
+    @Override
+    public @Nullable Object get(Object key, Duration readTimeout) {
+        return support.get(key, readTimeout);
+    }
+
     @Override
     public Object id(Object key) {
         return support.codec().key(key);

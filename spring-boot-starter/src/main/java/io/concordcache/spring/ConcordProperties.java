@@ -51,6 +51,7 @@ final class ConcordProperties {
             "enabled",
             "hibernate.enabled",
             "annotations.on-unavailable",
+            "annotations.read-timeout",
             "annotations.direct-puts",
             "replica-lag",
             "session.namespace");

@@ -86,6 +86,11 @@ class MetadataTest {
                 "What a cached method does while the store is unavailable. Allowed: run-method or fail.",
                 json("run-method"));
         add(
+                "concord.annotations.read-timeout",
+                "java.lang.String",
+                "How long the lookup of a cached method waits for a cluster. Allowed: off, auto or 1ms to 1m.",
+                json("off"));
+        add(
                 "concord.annotations.direct-puts",
                 "java.lang.String",
                 "What a direct Cache.put does in a transaction. Allowed: spring or guarded.",

@@ -23,6 +23,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -205,6 +206,36 @@ class OutageTest {
                 assertThat(manager.getCache("prices").get(MethodKey.of("kept"))).isEqualTo(1);
                 assertThat(List.of(prices.plain("removed"), prices.plain("replaced"), prices.total("all")))
                         .containsOnly(2);
+            }
+        }
+    }
+
+    @ApplicationScoped
+    public static class WithReadTimeout {
+        @Produces
+        AnnotationSettings settings() {
+            Properties properties = new Properties();
+            properties.setProperty("jcache.annotations.read-timeout-millis", "50");
+            return AnnotationSettings.from(properties);
+        }
+    }
+
+    @Test
+    void withAReadTimeoutMethodsRunLongBeforeTheOutage() throws IOException {
+        try (LocalCluster cluster = LocalCluster.start(1);
+                provider) {
+            CacheManager manager = provider.getCacheManager(
+                    URI.create("concord://" + cluster.members().get(0).address() + "?operation-timeout=20s"), null);
+            Managers.use(manager);
+            try (SeContainer container = Container.WELD.start(Prices.class, Managers.class, WithReadTimeout.class)) {
+                Prices prices = container.select(Prices.class).get();
+                ROW.set(1);
+                assertThat(List.of(prices.plain("before"), prices.once("before"))).containsOnly(1);
+
+                cluster.stop("m1");
+
+                assertThat(List.of(prices.plain("during"), prices.once("during"))).containsOnly(1);
+                assertThat(manager.unwrap(StoreHolder.class).store().outage()).isNull();
             }
         }
     }

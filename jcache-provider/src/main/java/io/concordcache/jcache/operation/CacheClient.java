@@ -1,6 +1,7 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.CacheRejectedException;
+import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
@@ -299,6 +300,15 @@ public final class CacheClient {
         return attempt == null
                 ? null
                 : attempt.copy().orTimeout(store.operationTimeout().toNanos() / 4, TimeUnit.NANOSECONDS);
+    }
+
+    /** See {@link ReadDeadline#check}. */
+    void checkReadDeadline() {
+        try {
+            ReadDeadline.check();
+        } catch (StoreException e) {
+            throw translate(e);
+        }
     }
 
     /** See {@link EntryReader#revision}. */

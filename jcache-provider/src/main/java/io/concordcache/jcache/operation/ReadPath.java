@@ -1,5 +1,6 @@
 package io.concordcache.jcache.operation;
 
+import io.concordcache.raft.commit.ReadDeadline;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
@@ -67,6 +68,18 @@ public final class ReadPath<K, V> {
             }
         }
         return read(key, lookup(key, id, slot), level, hits);
+    }
+
+    /** As {@link #find}, within a deadline. While the store is slow, a local miss fails too, because storing its load would wait. */
+    public @Nullable V findWithin(
+            ReadDeadline deadline, K key, @Nullable ReadLevel level, @Nullable HitListener<K> hits) {
+        return deadline.<@Nullable V>call(() -> {
+            V value = find(key, level, hits);
+            if (value == null) {
+                client.checkReadDeadline();
+            }
+            return value;
+        });
     }
 
     private @Nullable V read(

@@ -5,6 +5,7 @@ import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.GuardedLoad;
 import io.concordcache.transactions.InFlightLoads;
 import io.concordcache.transactions.InFlightLoads.Flight;
+import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -40,6 +41,7 @@ final class AsyncLoadCoordinator {
             Object key,
             Supplier<? extends CompletableFuture<?>> loader,
             @Nullable CacheTransaction transaction,
+            @Nullable Duration readTimeout,
             BooleanSupplier isRolledBack,
             Executor executor,
             BiConsumer<@Nullable Object, RuntimeException> onStoreFailure) {}
@@ -72,7 +74,7 @@ final class AsyncLoadCoordinator {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the nested future is composed
     private CompletableFuture<@Nullable Object> attempt(Call call) {
-        ValueWrapper hit = cache.find(call.key, call.transaction);
+        ValueWrapper hit = cache.find(call.key, call.transaction, call.readTimeout);
         if (hit != null) {
             return CompletableFuture.<@Nullable Object>completedFuture(hit.get());
         }
@@ -93,7 +95,7 @@ final class AsyncLoadCoordinator {
                             if (!(result instanceof CompletableFuture<?> outcome)) {
                                 return runLoader(call, mine);
                             }
-                            ValueWrapper copy = cache.find(call.key, call.transaction);
+                            ValueWrapper copy = cache.find(call.key, call.transaction, call.readTimeout);
                             return copy == null
                                     ? outcome.<@Nullable Object>thenApply(value -> value)
                                     : CompletableFuture.<@Nullable Object>completedFuture(copy.get());

@@ -1,13 +1,17 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.jcache.AnnotationSupport;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.raft.config.ConfigurationException;
+import io.concordcache.raft.config.Durations;
 import io.concordcache.raft.log.Log;
 import io.concordcache.transactions.CacheTarget;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
@@ -19,19 +23,22 @@ import org.springframework.core.env.Environment;
  */
 final class ErrorPolicy {
     private static final String PROPERTY = "concord.annotations.on-unavailable";
+    private static final String READ_TIMEOUT = "concord.annotations.read-timeout";
     private static final Logger LOG = Log.of(ErrorPolicy.class);
 
     private final boolean runsMethod;
+    private final @Nullable Duration readTimeout;
     private final Supplier<CacheErrorHandler> handler;
     private final AtomicBoolean warned;
 
-    private ErrorPolicy(boolean runsMethod, Supplier<CacheErrorHandler> handler, AtomicBoolean warned) {
+    private ErrorPolicy(boolean runsMethod, @Nullable Duration readTimeout, Supplier<CacheErrorHandler> handler, AtomicBoolean warned) {
         this.runsMethod = runsMethod;
+        this.readTimeout = readTimeout;
         this.handler = handler;
         this.warned = warned;
     }
 
-    /** @throws ConfigurationException if the property has an unknown value */
+    /** @throws ConfigurationException if a property has an invalid value */
     static ErrorPolicy of(Environment environment) {
         String choice = environment.getProperty(PROPERTY, "run-method");
         boolean runsMethod = switch (choice.strip().toLowerCase(Locale.ROOT).replace('_', '-')) {
@@ -40,12 +47,23 @@ final class ErrorPolicy {
             default ->
                 throw new ConfigurationException(PROPERTY + " = '" + choice + "' is not valid; use run-method or fail");
         };
-        return new ErrorPolicy(runsMethod, SimpleCacheErrorHandler::new, new AtomicBoolean());
+        try {
+            Duration timeout = Durations.parseReadTimeout(READ_TIMEOUT, environment.getProperty(READ_TIMEOUT, "off"));
+            return new ErrorPolicy(runsMethod, timeout, SimpleCacheErrorHandler::new, new AtomicBoolean());
+        } catch (IllegalArgumentException e) {
+            throw new ConfigurationException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Returns the timeout of the annotations' lookups, as for {@link AnnotationSupport#get}; null for none. */
+    @Nullable
+    Duration readTimeout() {
+        return readTimeout;
     }
 
     /** Returns this policy for an interceptor with this handler. Both log one warning per outage. */
     ErrorPolicy with(Supplier<CacheErrorHandler> ofInterceptor) {
-        return new ErrorPolicy(runsMethod, ofInterceptor, warned);
+        return new ErrorPolicy(runsMethod, readTimeout, ofInterceptor, warned);
     }
 
     /** An application asks for failures with the property, or with an error handler of its own. */
@@ -75,7 +93,7 @@ final class ErrorPolicy {
             return false;
         }
         cache.fallbacks().increment();
-        if (!warned.get() && warned.compareAndSet(false, true)) {
+        if (!warned.get() && !AnnotationSupport.isReadTimeout(failure) && warned.compareAndSet(false, true)) {
             LOG.warn(
                     "Cached methods run without their caches until the store is available again ({}): {}",
                     PROPERTY,

@@ -175,7 +175,7 @@ final class InvocationCacheView implements Cache {
 
     private @Nullable ValueWrapper find(Object key, @Nullable CacheTransaction transaction) {
         try {
-            ValueWrapper hit = cache.find(key, transaction);
+            ValueWrapper hit = cache.find(key, transaction, errors.readTimeout());
             if (hit == null) {
                 GuardedLoad begun = invocation != null && invocation.isAsynchronous()
                         ? cache.loadAsync(key, transaction, null)
@@ -206,7 +206,7 @@ final class InvocationCacheView implements Cache {
     public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
         MemoizedLoader loader = new MemoizedLoader(key, valueLoader, this::isRolledBack);
         try {
-            Object value = cache.get(key, loader);
+            Object value = cache.get(key, loader, errors.readTimeout());
             errors.lookupSucceeded(cache);
             return (T) value;
         } catch (ValueRetrievalException e) {
@@ -282,6 +282,7 @@ final class InvocationCacheView implements Cache {
                 key,
                 loader,
                 cache.transaction(),
+                errors.readTimeout(),
                 this::isRolledBack,
                 EventLoops.offloadingTo(cache.pool()),
                 (value, failure) -> storeFailed(key, value, failure)));

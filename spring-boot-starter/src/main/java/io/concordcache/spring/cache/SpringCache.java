@@ -13,6 +13,7 @@ import io.concordcache.transactions.GuardedLoad;
 import io.concordcache.transactions.ReadMark;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -128,19 +129,21 @@ final class SpringCache extends JCacheCache {
 
     @Override
     protected @Nullable Object lookup(Object key) {
-        return lookup(key, transaction());
+        return lookup(key, transaction(), null);
     }
 
-    private @Nullable Object lookup(Object key, @Nullable CacheTransaction transaction) {
+    private @Nullable Object lookup(Object key, @Nullable CacheTransaction transaction, @Nullable Duration readTimeout) {
         CacheTransaction.Lookup own = ownChange(key, transaction);
         return own == null
-                ? cache.<@Nullable Object>call(opened -> inspect(opened).get(key))
+                ? cache.<@Nullable Object>call(opened -> readTimeout == null
+                        ? inspect(opened).get(key)
+                        : new AnnotationSupport(inspect(opened)).get(key, readTimeout))
                 : own.value();
     }
 
     @Nullable
-    ValueWrapper find(Object key, @Nullable CacheTransaction transaction) {
-        return toValueWrapper(lookup(key, transaction));
+    ValueWrapper find(Object key, @Nullable CacheTransaction transaction, @Nullable Duration readTimeout) {
+        return toValueWrapper(lookup(key, transaction, readTimeout));
     }
 
     /** As {@link #find} after a miss, which it does not count again. */
@@ -196,21 +199,21 @@ final class SpringCache extends JCacheCache {
     @Override
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
-        return (T) get(key, new MemoizedLoader(key, valueLoader, () -> false));
+        return (T) get(key, new MemoizedLoader(key, valueLoader, () -> false), null);
     }
 
     @Nullable
-    Object get(Object key, MemoizedLoader loader) {
+    Object get(Object key, MemoizedLoader loader, @Nullable Duration readTimeout) {
         CacheTransaction transaction = transaction();
         return fromStoreValue(cache.call(opened ->
-                new SynchronizedLoad(this, inspect(opened), request(opened, key, transaction), loader).run()));
+                new SynchronizedLoad(this, inspect(opened), request(opened, key, transaction), loader).run(readTimeout)));
     }
 
     @Override
     public CompletableFuture<?> retrieve(Object key) {
         CacheTransaction transaction = transaction();
         return AsyncLoadCoordinator.<@Nullable Object>compose(
-                pool, () -> CompletableFuture.<@Nullable Object>completedFuture(retrieved(find(key, transaction))));
+                pool, () -> CompletableFuture.<@Nullable Object>completedFuture(retrieved(find(key, transaction, null))));
     }
 
     /** A hit as {@link #retrieve(Object)} gives it; null for a miss. */
@@ -223,7 +226,7 @@ final class SpringCache extends JCacheCache {
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
         return (CompletableFuture<T>) retrieve(
-                new AsyncLoadCoordinator.Call(key, valueLoader, transaction(), () -> false, pool, (value, failure) -> {
+                new AsyncLoadCoordinator.Call(key, valueLoader, transaction(), null, () -> false, pool, (value, failure) -> {
                     throw failure;
                 }));
     }

@@ -5,6 +5,7 @@ import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.Versioned;
 import io.concordcache.transactions.CacheTransaction;
 import io.concordcache.transactions.GuardedLoad;
+import java.time.Duration;
 import javax.cache.integration.CacheLoaderException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueRetrievalException;
@@ -33,10 +34,10 @@ final class SynchronizedLoad {
     }
 
     /** Returns the value as it is stored. */
-    Object run() {
+    Object run(@Nullable Duration readTimeout) {
         CacheTransaction transaction = request.transaction();
         CacheTransaction.Lookup own = transaction == null ? null : transaction.lookUp(opened, request.key());
-        Object stored = own == null ? getOrLoad() : own.value();
+        Object stored = own == null ? getOrLoad(readTimeout) : own.value();
         if (loader.hasValue()) {
             return stored == null ? cache.toStored(loader.get()) : stored;
         }
@@ -50,13 +51,14 @@ final class SynchronizedLoad {
         return refresh == null ? stored : refresh(refresh, stored);
     }
 
-    private @Nullable Object getOrLoad() {
+    private @Nullable Object getOrLoad(@Nullable Duration readTimeout) {
         AnnotationSupport support = new AnnotationSupport(opened);
         long refusedBefore = support.refusedLoads();
         while (true) {
             try {
                 return support.getOrLoad(
                         request.key(),
+                        readTimeout,
                         () -> support.refusedLoads() - refusedBefore >= MAX_REFUSALS ? null : loadForAll());
             } catch (CacheLoaderException e) {
                 if (hasLed && e.getCause() instanceof Error error) {
