@@ -26,7 +26,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -551,7 +550,7 @@ final class ServerPool {
                 throw new StoreUnavailableException("not done: interrupted", e);
             }
             failOver(asked);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+            ReadDeadline.pause(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
         }
     }
 }

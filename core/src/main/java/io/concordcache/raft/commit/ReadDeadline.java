@@ -11,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,6 +37,10 @@ public final class ReadDeadline {
     /** Waits are counted in slices, so that a pause of this process uses up only two of them. */
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /** Probes overlap, because one may still wait for a server that the client has left. */
+    private static final long PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
+    private static final int MAX_PROBES = 8;
     private static final long MAX_STALL_MILLIS = 1_000;
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final ThreadLocal<@Nullable Read> CURRENT = new ThreadLocal<>();
@@ -42,7 +48,9 @@ public final class ReadDeadline {
     private final CacheStore store;
     private final long fixedNanos;
     private final String setting;
-    private final AtomicBoolean isProbing = new AtomicBoolean();
+    private final Semaphore probes = new Semaphore(MAX_PROBES);
+    private final AtomicBoolean isSlow = new AtomicBoolean();
+    private final AtomicLong lastProbeNanos = new AtomicLong(System.nanoTime());
     private final AtomicLong timeouts = new AtomicLong();
     private final AtomicLong usualNanos = new AtomicLong();
 
@@ -111,7 +119,7 @@ public final class ReadDeadline {
 
     /** Returns whether this thread's reads now fail instead of waiting. After a miss, that is its likely cause. */
     public boolean isBypassing() {
-        return isProbing.get() || (!stalled.isEmpty() && stalled.contains(Thread.currentThread()));
+        return isSlow.get() || (!stalled.isEmpty() && stalled.contains(Thread.currentThread()));
     }
 
     /** Returns how many waits have timed out. */
@@ -146,12 +154,19 @@ public final class ReadDeadline {
         return read == null ? nanos : read.await(response, nanos);
     }
 
+    /** Pauses before a retry, which counts as a wait for {@link #limit}. */
+    public static void pause(long nanos) {
+        Future<?> never = new FutureTask<>(() -> true);
+        LockSupport.parkNanos(limit(never, nanos));
+    }
+
     /** The waits of one read, which share one timeout. */
     private final class Read {
         private long waitedNanos;
 
         void checkMayWait() {
             if (isBypassing()) {
+                probeAgainIfDue();
                 throw expired();
             }
         }
@@ -207,29 +222,43 @@ public final class ReadDeadline {
                     .completeOnTimeout(false, MAX_STALL_MILLIS, TimeUnit.MILLISECONDS)
                     .thenRun(() -> stalled.remove(caller));
         }
-        if (isProbing.compareAndSet(false, true)) {
-            try {
-                StoreThreads.daemon("concord-probe").newThread(this::probe).start();
-            } catch (RuntimeException | Error e) {
-                isProbing.set(false);
-                throw e;
-            }
+        if (isSlow.compareAndSet(false, true)) {
+            lastProbeNanos.set(System.nanoTime());
+            warn();
+            startProbe();
+        }
+    }
+
+    private void probeAgainIfDue() {
+        long last = lastProbeNanos.get();
+        long now = System.nanoTime();
+        if (isSlow.get() && now - last >= PROBE_INTERVAL_NANOS && lastProbeNanos.compareAndSet(last, now)) {
+            startProbe();
+        }
+    }
+
+    private void startProbe() {
+        if (probes.availablePermits() > 0) {
+            StoreThreads.daemon("concord-probe").newThread(this::probe).start();
         }
     }
 
     /** Waits in place of the callers, so that a client still fails over, and the circuit breaker still opens. */
     private void probe() {
+        if (!probes.tryAcquire()) {
+            return;
+        }
         try {
-            warn();
-            while (!responds()) {
-                LockSupport.parkNanos(CircuitBreaker.POLL_NANOS);
+            while (isSlow.get() && !responds()) {
+                LockSupport.parkNanos(PROBE_INTERVAL_NANOS);
+            }
+            long began = System.nanoTime();
+            // On a slow network, no read completes in time to be measured.
+            if (isSlow.getAndSet(false) && fixedNanos == 0 && responds()) {
+                recordResponse(System.nanoTime() - began);
             }
         } finally {
-            isProbing.set(false);
-        }
-        long began = System.nanoTime();
-        if (fixedNanos == 0 && responds()) { // on a slow network, no read completes in time to be measured
-            recordResponse(System.nanoTime() - began);
+            probes.release();
         }
     }
 

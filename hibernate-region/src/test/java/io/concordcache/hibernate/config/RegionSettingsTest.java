@@ -66,8 +66,8 @@ class RegionSettingsTest {
     @CsvSource({
         "lock-timeout, 1ms, 1s to 1h",
         "lock-timeout, soon, 1s to 1h",
-        "read-timeout, 0s, off or 1ms to 1m",
-        "read-timeout, soon, off or 1ms to 1m",
+        "read-timeout, 0s, 'auto, off or 1ms to 1m'",
+        "read-timeout, soon, 'auto, off or 1ms to 1m'",
         "on-unavailable, hope, fail or outbox or degrade",
         "missing-region, maybe, create or create-warn or fail",
         "transactional, xa, read-write or reject",
