@@ -483,4 +483,17 @@ class CommitWaitsTest {
         });
         assertThat(name(factory)).isEqualTo("new");
     }
+
+@Test
+void aBulkUpdateAfterAnEarlyLockIsLockedToo() {
+    SessionFactory factory = open();
+    for (String name : List.of("first", "second")) { // the first parses the statement, which may outlast the early lock
+        trained(factory).inTransaction(session -> {
+            rename(session);
+            session.flush();
+            session.createMutationQuery("update Item set name = ?1 where id = 2").setParameter(1, name).executeUpdate();
+        });
+        assertThat(factory.<String>fromSession(session -> session.find(Item.class, 2L).name)).isEqualTo(name);
+    }
+}
 }

@@ -19,7 +19,7 @@ final class EarlyLock {
     private static final Duration MAX_LEAD = Duration.ofMillis(250);
 
     private final StoreConnection store;
-    private final LockRequest request;
+    private final List<LockTarget> keys;
     private final List<Slot> marks;
     private final LockId id;
     private final long generation;
@@ -31,7 +31,7 @@ final class EarlyLock {
     /** Sends the lock. The request has only keys, of open regions. */
     EarlyLock(StoreConnection store, LockRequest request, long timeoutMillis) {
         this.store = store;
-        this.request = request;
+        keys = List.copyOf(request.keys());
         marks = request.marks();
         id = store.newLockId();
         generation = store.generation();
@@ -77,7 +77,7 @@ final class EarlyLock {
      */
     boolean satisfies(LockRequest needed) {
         try {
-            return needed.equals(request)
+            return needed.hasOnlyKeys() && needed.keys().equals(keys)
                     && Answers.await(outcomes, store.store().operationTimeout())
                             .get(0)
                             .held()
