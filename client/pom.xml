@@ -16,6 +16,8 @@
 
   <properties>
     <module.name>io.concordcache.raft.client</module.name>
+    <!-- without the names of local variables, which keeps the small client below 5 MB -->
+    <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
   </properties>
 
   <dependencies>
