@@ -45,6 +45,8 @@ public final class Deployment implements AutoCloseable {
     /** Null unless the releases are mixed. */
     private final PreviousRelease previous;
 
+    private boolean awaitsUnlocks = true;
+
     public Deployment(Layout layout) throws IOException, InterruptedException {
         this(layout, UnaryOperator.identity());
     }
@@ -82,6 +84,12 @@ public final class Deployment implements AutoCloseable {
                 level);
     }
 
+    /** Sets {@code await-unlock=false} on node 0. */
+    public Deployment withAsyncUnlocks() {
+        awaitsUnlocks = false;
+        return this;
+    }
+
     /** Opens the session factories of both nodes, with regions of their own, and creates the tables. */
     public List<SessionFactory> open(Map<String, ?> settings, Class<?>... entities) {
         String prefix = UUID.randomUUID().toString();
@@ -90,6 +98,9 @@ public final class Deployment implements AutoCloseable {
             Map<String, Object> own = new HashMap<>(settings);
             own.put("hibernate.cache.region_prefix", prefix);
             own.put("hibernate.hbm2ddl.auto", node == 0 ? "create-only" : "none");
+            if (node == 0 && !awaitsUnlocks) {
+                own.put("hibernate.cache.concord.await-unlock", "false");
+            }
             if (node == 1 && previous != null) {
                 nodes.add(previous.open(cluster, own, entities));
             } else {

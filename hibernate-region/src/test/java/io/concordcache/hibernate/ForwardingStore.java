@@ -108,6 +108,11 @@ public class ForwardingStore implements CacheStore {
     }
 
     @Override
+    public boolean isClustered() {
+        return store.isClustered();
+    }
+
+    @Override
     public int featureLevel(long cacheId) {
         return store.featureLevel(cacheId);
     }

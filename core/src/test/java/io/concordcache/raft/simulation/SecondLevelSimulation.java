@@ -22,15 +22,19 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates a database with row locks, its second-level cache, and transactions that write, load and query, interleaved
- * by a seed. Every readable cache entry must match the database at that moment.
+ * by a seed. Every readable cache entry must match the database at that moment, unless its writer has lost its lock in
+ * a restart of the store and has not yet cleared the caches.
  */
 final class SecondLevelSimulation {
     private static final int ROWS = 3;
     private static final long TTL_MILLIS = 40;
+    /** How long a commit may claim a lock that was sent with the statement. */
+    private static final long LEAD_MILLIS = 15;
 
     /** The safeguard to disable. */
     enum Canary {
@@ -50,7 +54,13 @@ final class SecondLevelSimulation {
         /** A bulk statement locks nothing. */
         NO_BULK_LOCK,
         /** A query result uses the time of its put as its start time. */
-        LATE_QUERY
+        LATE_QUERY,
+        /** The database commits while an early lock is still in flight. */
+        COMMIT_BEFORE_ACK,
+        /** The commit relies on an early lock that was released because of its age. */
+        RELEASED_LOCK_CLAIMED,
+        /** A writer does not clear the caches although the store has lost its lock. */
+        NO_REPAIR
     }
 
     /** Coverage counters, which show that the interesting cases occurred. */
@@ -61,6 +71,10 @@ final class SecondLevelSimulation {
         int refused;
         int crashed;
         int timedOut;
+        int earlyClaimed;
+        int earlyReleased;
+        int crashedInFlight;
+        int repaired;
     }
 
     private interface Transaction {
@@ -68,19 +82,39 @@ final class SecondLevelSimulation {
         boolean step();
     }
 
+    /** A command on its way to the store. Others may overtake it, and it may outlive its sender. */
+    private record Message(Locking sender, Command command, Consumer<Outcome> onOutcome) {}
+
+    /** The next step of a writing transaction. */
+    private enum Phase {
+        BEGIN,
+        STATEMENT,
+        LOCK,
+        AWAIT_EARLY_LOCK,
+        COMMIT,
+        UNLOCK,
+        AWAIT_UNLOCK,
+        DONE
+    }
+
     private final Random random;
     private final Canary canary;
-    private final CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
-    private final ClientId client;
-    private final long entities;
-    private final long spaces;
-    private final long queries;
-    private final Slot space;
     private final int[] committed = new int[ROWS];
     private final boolean[] rowLocked = new boolean[ROWS];
     private final List<Transaction> running = new ArrayList<>();
     private final TreeMap<Integer, Long> oldStamps = new TreeMap<>();
     private final Counts counts;
+    private final List<Message> inFlight = new ArrayList<>();
+    /** The writers that have committed after the store lost their lock. */
+    private final List<Locking> unrepaired = new ArrayList<>();
+
+    private CacheMachine machine;
+    private ClientId client;
+    private long entities;
+    private long spaces;
+    private long queries;
+    private Slot space;
+    private int generation;
     private long clock = 1_000;
     private long sequence;
     private long lockNumber;
@@ -90,6 +124,15 @@ final class SecondLevelSimulation {
         this.random = new Random(seed * 0x9e37_79b9_7f4a_7c15L);
         this.canary = canary;
         this.counts = counts;
+        startEmptyStore();
+    }
+
+    private void startEmptyStore() {
+        machine = new CacheMachine(CommandCodec::decodeCommand);
+        generation++;
+        clock++;
+        sequence = 0;
+        unrepaired.clear();
         Applied registered = machine.apply(LogEntry.registration(clock));
         client = ClientId.of(registered.outcomes().get(0).get(0).afterVersion());
         ExpiryRule rule = random.nextInt(3) == 0
@@ -137,14 +180,20 @@ final class SecondLevelSimulation {
     /** Returns the first violation, or null. */
     @Nullable
     String run(int steps) {
+        int concurrency = 2 + random.nextInt(4);
         for (int i = 0; i < steps; i++) {
             clock += random.nextInt(30) == 0 ? random.nextInt((int) TTL_MILLIS) : random.nextInt(3);
             oldStamps.put(i, machine.state().lastStamp());
-            if (running.size() < 5 && random.nextInt(3) == 0) {
+            if (running.size() < concurrency && random.nextInt(3) == 0) {
                 running.add(begin(i));
             }
-            if (random.nextInt(25) == 0) {
+            if (random.nextInt(200) == 0) {
+                startEmptyStore();
+            } else if (random.nextInt(25) == 0) {
                 disturb();
+            } else if (random.nextInt(6) < inFlight.size()) {
+                Message message = inFlight.remove(random.nextInt(inFlight.size()));
+                message.onOutcome.accept(apply(message.command));
             } else if (!running.isEmpty()) {
                 int turn = random.nextInt(running.size());
                 if (!running.get(turn).step()) {
@@ -188,10 +237,14 @@ final class SecondLevelSimulation {
         }
     }
 
+    private boolean mayBeStale(int row) {
+        return unrepaired.stream().anyMatch(writer -> writer.writes(row));
+    }
+
     private @Nullable String check() {
         for (int row = 0; row < ROWS; row++) {
             Entry entry = machine.state().get(entities, number(row));
-            if (entry != null) {
+            if (entry != null && !mayBeStale(row)) {
                 counts.readable++;
                 if (number(entry.value()) != committed[row]) {
                     return "row " + row + " reads " + number(entry.value()) + ", the database has " + committed[row];
@@ -200,7 +253,7 @@ final class SecondLevelSimulation {
         }
         Entry mark = machine.state().get(spaces, space.key());
         Entry result = machine.state().get(queries, number(0));
-        if (mark != null && result != null) {
+        if (mark != null && result != null && unrepaired.isEmpty()) {
             ByteBuffer content = ByteBuffer.wrap(result.value().unwrap());
             if (content.getLong() > mark.version()) {
                 counts.validQueries++;
@@ -214,15 +267,22 @@ final class SecondLevelSimulation {
     }
 
     private abstract class Locking implements Transaction {
-        final LockId id = new LockId(1, ++lockNumber);
-        final boolean crashes = random.nextInt(12) == 0;
-        final boolean rollsBack = random.nextInt(6) == 0;
+        LockId id = new LockId(1, ++lockNumber);
+        private final boolean locksEarly = random.nextBoolean();
+        private final boolean rollsBack = random.nextInt(6) == 0;
+        private Phase phase = Phase.BEGIN;
+        private boolean holdsRows;
+        private boolean hasCrashed;
+        private long earlySentMillis;
+        private @Nullable Outcome earlyOutcome;
         private long locked;
-        private int next;
+        private int lockGeneration;
+
+        abstract boolean writes(int row);
 
         abstract boolean lockRows();
 
-        abstract Command.SoftLock lock(List<Slot> marks);
+        abstract Command.SoftLock lock(List<Slot> marks, long ttlMillis);
 
         abstract void commit();
 
@@ -234,57 +294,130 @@ final class SecondLevelSimulation {
 
         @Override
         public boolean step() {
-            switch (next) {
-                case 0 -> next = lockRows() ? 1 : 0;
-                case 1 -> {
-                    next = 2;
-                    if (canary != Canary.LOCK_AFTER_COMMIT) {
-                        return takeLock();
-                    }
-                }
-                case 2 -> {
-                    if (canary == Canary.UNLOCK_BEFORE_COMMIT) {
-                        unlock();
-                    }
-                    boolean late = locked > 0 && clock - locked >= 2 * TTL_MILLIS; // the window that no cache can close
-                    if (!rollsBack && !late && !(crashes && random.nextBoolean())) {
-                        commit();
-                    }
-                    unlockRows();
-                    next = 3;
-                    if (crashes) {
-                        counts.crashed++;
-                        return false;
-                    }
-                }
-                default -> {
-                    if (canary == Canary.LOCK_AFTER_COMMIT) {
-                        takeLock();
-                    }
-                    if (canary != Canary.UNLOCK_BEFORE_COMMIT) {
-                        unlock();
-                    }
-                    return false;
-                }
+            if (random.nextInt(100) == 0) {
+                crash();
+                return false;
             }
-            return true;
+            phase = switch (phase) {
+                case BEGIN -> sendEarlyLock();
+                case STATEMENT -> runStatement();
+                case LOCK -> locksEarly ? claimEarlyLock() : lockForCommit();
+                case AWAIT_EARLY_LOCK -> awaitEarlyLock();
+                case COMMIT -> complete();
+                case UNLOCK -> sendUnlock();
+                case AWAIT_UNLOCK, DONE -> hasMessages() ? phase : Phase.DONE;
+            };
+            return phase != Phase.DONE;
         }
 
-        private boolean takeLock() {
+        private boolean hasMessages() {
+            return inFlight.stream().anyMatch(message -> message.sender == this);
+        }
+
+        private void crash() {
+            hasCrashed = true;
+            counts.crashed++;
+            counts.crashedInFlight += hasMessages() ? 1 : 0;
+            inFlight.removeIf(message -> message.sender == this && random.nextBoolean());
+            releaseRows();
+        }
+
+        private void releaseRows() {
+            if (holdsRows) {
+                holdsRows = false;
+                unlockRows();
+            }
+        }
+
+        private Command.SoftLock request(long ttlMillis) {
+            lockGeneration = generation;
+            return lock(canary == Canary.NO_SPACE_LOCK ? List.of() : List.of(space), ttlMillis);
+        }
+
+        private Phase sendEarlyLock() {
+            if (locksEarly) {
+                earlySentMillis = clock;
+                inFlight.add(new Message(this, request(TTL_MILLIS + LEAD_MILLIS), outcome -> earlyOutcome = outcome));
+            }
+            return runStatement();
+        }
+
+        private Phase runStatement() {
+            holdsRows = lockRows();
+            return holdsRows ? Phase.LOCK : Phase.STATEMENT;
+        }
+
+        private Phase claimEarlyLock() {
+            if (clock - earlySentMillis >= LEAD_MILLIS) {
+                counts.earlyReleased++;
+                inFlight.add(new Message(this, new Command.SoftUnlock(id, List.of(), List.of(space)), outcome -> {}));
+                if (canary != Canary.RELEASED_LOCK_CLAIMED) {
+                    id = new LockId(1, ++lockNumber);
+                    return lockForCommit();
+                }
+            }
+            counts.earlyClaimed++;
+            locked = clock; // the timeout counts from the commit
+            boolean needsMore = random.nextInt(5) == 0;
+            return needsMore ? lockForCommit() : awaitEarlyLock();
+        }
+
+        private Phase awaitEarlyLock() {
+            if (earlyOutcome == null) {
+                return canary == Canary.COMMIT_BEFORE_ACK ? Phase.COMMIT : Phase.AWAIT_EARLY_LOCK;
+            }
+            return earlyOutcome.held() ? Phase.COMMIT : lockForCommit();
+        }
+
+        private Phase lockForCommit() {
             locked = clock;
-            if (isLockLeftOut()
-                    || apply(lock(canary == Canary.NO_SPACE_LOCK ? List.of() : List.of(space)))
-                            .held()) {
-                return true;
+            Command.SoftLock request = request(TTL_MILLIS);
+            if (canary == Canary.LOCK_AFTER_COMMIT
+                    || isLockLeftOut()
+                    || apply(request).held()) {
+                return Phase.COMMIT;
             }
-            unlockRows();
-            return false;
+            releaseRows();
+            return Phase.UNLOCK;
         }
 
-        private void unlock() {
+        private Phase complete() {
+            if (canary == Canary.UNLOCK_BEFORE_COMMIT) {
+                apply(new Command.SoftUnlock(id, fills(), List.of(space)));
+            }
+            boolean late = clock - locked >= 2 * TTL_MILLIS; // the window that no cache can close
+            if (!rollsBack && !late) {
+                commit();
+                if (lockGeneration != generation) {
+                    unrepaired.add(this);
+                }
+            }
+            releaseRows();
+            return Phase.UNLOCK;
+        }
+
+        private Phase sendUnlock() {
+            if (canary == Canary.LOCK_AFTER_COMMIT) {
+                apply(request(TTL_MILLIS));
+            }
             List<Command.Fill> fills = fills();
-            if (!apply(new Command.SoftUnlock(id, fills, List.of(space))).held()) {
-                counts.timedOut++;
+            inFlight.add(new Message(
+                    this, new Command.SoftUnlock(id, fills, List.of(space)), outcome -> onUnlock(outcome, fills)));
+            return random.nextBoolean() ? Phase.AWAIT_UNLOCK : Phase.DONE;
+        }
+
+        private void onUnlock(Outcome outcome, List<Command.Fill> fills) {
+            if (hasCrashed) {
+                return;
+            }
+            boolean needsRepair = unrepaired.remove(this);
+            if (!outcome.held()) {
+                counts.timedOut += lockGeneration == generation ? 1 : 0;
+                if (needsRepair && canary != Canary.NO_REPAIR) {
+                    counts.repaired++;
+                    apply(new Command.Clear(entities));
+                    apply(new Command.Clear(spaces));
+                }
                 return;
             }
             for (Command.Fill fill : fills) {
@@ -311,10 +444,15 @@ final class SecondLevelSimulation {
         }
 
         @Override
-        Command.SoftLock lock(List<Slot> marks) {
+        boolean writes(int other) {
+            return other == row;
+        }
+
+        @Override
+        Command.SoftLock lock(List<Slot> marks, long ttlMillis) {
             List<Slot> slots = new ArrayList<>(marks);
             slots.add(row(row));
-            return new Command.SoftLock(id, TTL_MILLIS, slots, List.of());
+            return new Command.SoftLock(id, ttlMillis, slots, List.of());
         }
 
         @Override
@@ -356,8 +494,13 @@ final class SecondLevelSimulation {
         }
 
         @Override
-        Command.SoftLock lock(List<Slot> marks) {
-            return new Command.SoftLock(id, TTL_MILLIS, marks, List.of(entities));
+        boolean writes(int row) {
+            return true;
+        }
+
+        @Override
+        Command.SoftLock lock(List<Slot> marks, long ttlMillis) {
+            return new Command.SoftLock(id, ttlMillis, marks, List.of(entities));
         }
 
         @Override

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** No interleaving leaves a stale value in the cache, and removing any one safeguard breaks this. */
 class SecondLevelSimulationTest {
-    private static final int STEPS = 300;
+    private static final int STEPS = 500;
     /** {@code -Dconcord.simulation.seeds=200000} for more. */
     private static final long SEEDS = Long.getLong("concord.simulation.seeds", 3_000);
 
@@ -26,6 +26,10 @@ class SecondLevelSimulationTest {
         assertThat(counts.refused).as("loads refused").isGreaterThan((int) SEEDS);
         assertThat(counts.crashed).as("writers crashed").isGreaterThan((int) SEEDS / 10);
         assertThat(counts.timedOut).as("locks timed out").isGreaterThan((int) SEEDS / 10);
+        assertThat(counts.earlyClaimed).as("early locks claimed").isGreaterThan((int) SEEDS);
+        assertThat(counts.earlyReleased).as("early locks released").isGreaterThan((int) SEEDS);
+        assertThat(counts.crashedInFlight).as("crashes with a command in flight").isGreaterThan((int) SEEDS / 10);
+        assertThat(counts.repaired).as("lost locks repaired").isGreaterThan((int) SEEDS / 10);
     }
 
     @ParameterizedTest

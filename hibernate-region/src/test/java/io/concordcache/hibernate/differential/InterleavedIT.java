@@ -66,6 +66,9 @@ class InterleavedIT {
     private static void runEachMapping(Layout layout, Mode mode, int rounds, Supplier<String> databases)
             throws Exception {
         try (Deployment deployment = new Deployment(layout)) {
+            if (layout == Layout.CLIENTS) {
+                deployment.withAsyncUnlocks();
+            }
             assertAll(InterleavedModel.selected()
                     .filter(model -> !layout.isMixed() || !WRONG_IN_PREVIOUS_RELEASE.contains(model))
                     .<Executable>map(model ->

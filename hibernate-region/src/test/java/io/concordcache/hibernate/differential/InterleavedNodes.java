@@ -2,6 +2,7 @@ package io.concordcache.hibernate.differential;
 
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.EarlyLocks;
 import io.concordcache.hibernate.differential.Step.Operation;
 import io.concordcache.hibernate.region.BaseRegion;
 import jakarta.persistence.PersistenceException;
@@ -112,6 +113,7 @@ final class InterleavedNodes implements AutoCloseable {
     void truncate() {
         reference.getSchemaManager().truncateMappedObjects();
         nodes.forEach(node -> node.getCache().evictAllRegions());
+        nodes.forEach(EarlyLocks::forgiveWrongPredictions);
     }
 
     /** Sends the loads that this release has queued, so that a run does not depend on their timer. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.Deployment.Layout;
+import io.concordcache.hibernate.EarlyLocks;
 import io.concordcache.hibernate.LockCanary;
 import io.concordcache.hibernate.QuietHibernate;
 import io.concordcache.hibernate.differential.InterleavedNodes.Mode;
@@ -41,11 +42,13 @@ class InterleavedTest {
     @Test
     @Tag("one-version")
     void onClients() throws Exception {
-        try (Deployment deployment = new Deployment(Layout.CLIENTS)) {
+        EarlyLocks early = new EarlyLocks();
+        try (Deployment deployment = new Deployment(Layout.CLIENTS, early::countOn).withAsyncUnlocks()) {
             for (InterleavedModel model : List.of(InterleavedModel.UNVERSIONED, InterleavedModel.TWO_OWNING_SIDES)) {
                 Interleavings.assertNoDifference(deployment, Interleavings.h2(), model, Mode.BATCHES, ROUNDS);
             }
         }
+        assertThat(early.count()).as("early locks").isPositive();
     }
 
     @ParameterizedTest

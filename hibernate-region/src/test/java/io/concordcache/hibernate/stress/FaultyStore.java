@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.stress;
 
+import io.concordcache.hibernate.stress.Observation.Kind;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
@@ -17,8 +18,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A store proxy whose calls may be delayed, fail, or lose their response. Puts of loaded values may always be delayed,
- * because no caller waits for them.
+ * A store proxy whose calls may be delayed, fail, or lose their response. Loads, early locks and unlocks that are not
+ * awaited may always be delayed, because their callers continue meanwhile.
  */
 final class FaultyStore implements InvocationHandler {
     private static final Set<String> FAIL =
@@ -30,6 +31,8 @@ final class FaultyStore implements InvocationHandler {
         NONE,
         /** Soft locks expire immediately, so changes are not visible to the cache until after the commit. */
         NO_LOCK,
+        /** An early lock counts as acknowledged while it is still in flight. */
+        COMMIT_BEFORE_ACK,
         /** A load is accepted however old it is, unless the key is locked. */
         ANY_LOAD,
         /** A node uses the cache however long ago it last polled for SQL changes. */
@@ -40,17 +43,19 @@ final class FaultyStore implements InvocationHandler {
 
     private final Object target;
     private final Canary canary;
+    private final ObservationLog notes;
 
     /** The number of faulty calls per thousand. */
     private static volatile int failing;
 
-    private FaultyStore(Object target, Canary canary) {
+    private FaultyStore(Object target, Canary canary, ObservationLog notes) {
         this.target = target;
         this.canary = canary;
+        this.notes = notes;
     }
 
-    static CacheStore on(CacheStore store, Canary canary) {
-        return proxy(CacheStore.class, new FaultyStore(store, canary));
+    static CacheStore on(CacheStore store, Canary canary, ObservationLog notes) {
+        return proxy(CacheStore.class, new FaultyStore(store, canary, notes));
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {
@@ -70,14 +75,13 @@ final class FaultyStore implements InvocationHandler {
             return InvocationHandler.invokeDefault(proxy, method, arguments);
         }
         if (canary == Canary.NO_LOCK && arguments != null && arguments[0] instanceof Command.SoftLock lock) {
-            return ((CacheStore) target)
-                    .execute(new Command.SoftLock(
-                            lock.id(), 0, lock.slots(), lock.caches(), lock.prefixes(), lock.checks()));
+            arguments[0] =
+                    new Command.SoftLock(lock.id(), 0, lock.slots(), lock.caches(), lock.prefixes(), lock.checks());
         }
         if (!FAIL.contains(method.getName()) || ThreadLocalRandom.current().nextInt(1000) >= failing) {
             Object result = call(method, arguments);
             return result instanceof EntryReader reader
-                    ? proxy(EntryReader.class, new FaultyStore(reader, canary))
+                    ? proxy(EntryReader.class, new FaultyStore(reader, canary, notes))
                     : result;
         }
         return CompletableFuture.class == method.getReturnType()
@@ -86,11 +90,33 @@ final class FaultyStore implements InvocationHandler {
     }
 
     private Object call(Method method, Object[] arguments) throws Throwable {
+        if (method.getName().equals("submit") && arguments[0] instanceof Command.SoftLock lock) {
+            return submitLock(lock);
+        }
+        if (method.getName().equals("submit") && arguments[0] instanceof Command.SoftUnlock unlock) {
+            return submitUnlock(unlock);
+        }
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {
             throw e.getCause();
         }
+    }
+
+    private CompletableFuture<List<Outcome>> submitLock(Command.SoftLock lock) {
+        notes.count(Kind.EARLY_LOCK);
+        CompletableFuture<List<Outcome>> outcomes = late(lock);
+        WriteAttempt.dieSoonAt(WriteAttempt.Point.LOCK_SENT);
+        return canary == Canary.COMMIT_BEFORE_ACK
+                ? CompletableFuture.completedFuture(List.of(new Outcome(Outcome.Status.HELD, 0, null, 0)))
+                : outcomes;
+    }
+
+    private CompletableFuture<List<Outcome>> submitUnlock(Command.SoftUnlock unlock) {
+        notes.count(unlock.fills().isEmpty() ? Kind.ASYNC_UNLOCK : Kind.ASYNC_FILL);
+        CompletableFuture<List<Outcome>> outcomes = late(unlock);
+        WriteAttempt.dieSoonAt(WriteAttempt.Point.UNLOCK_SENT);
+        return outcomes;
     }
 
     private Object fail(Method method, Object[] arguments) throws Throwable {
@@ -117,13 +143,13 @@ final class FaultyStore implements InvocationHandler {
         }
     }
 
-    private CompletableFuture<List<Outcome>> late(Command.PutFromLoad load) {
+    private CompletableFuture<List<Outcome>> late(Command command) {
         CacheStore store = (CacheStore) target;
         int millis = ThreadLocalRandom.current().nextInt(4 * LATEST_MILLIS);
         return millis > LATEST_MILLIS
-                ? store.submit(load)
+                ? store.submit(command)
                 : CompletableFuture.supplyAsync(
-                                () -> store.submit(load),
+                                () -> store.submit(command),
                                 CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS))
                         .thenCompose(submitted -> submitted);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.Deployment;
 import io.concordcache.hibernate.Deployment.Layout;
+import io.concordcache.hibernate.EarlyLocks;
 import io.concordcache.hibernate.LockCanary;
 import io.concordcache.hibernate.PostgresqlServer;
 import io.concordcache.hibernate.QuietHibernate;
@@ -41,14 +42,18 @@ class MoveStressIT {
     @ParameterizedTest
     @EnumSource(names = {"CLIENTS", "MIXED_RELEASES"})
     void noCollectionIsStale(Layout layout) throws Exception {
-        try (Deployment deployment = new Deployment(layout);
+        EarlyLocks early = new EarlyLocks();
+        try (Deployment deployment = new Deployment(layout, early::countOn).withAsyncUnlocks();
                 MoveWorkload workload = new MoveWorkload(deployment, server.createDatabase())) {
             assertThat(workload.findStaleCollection(seed, ROUNDS)).isEmpty();
 
             System.out.println(layout + ": " + workload.commits() + " commits, " + workload.checkedHits()
-                    + " cached collections compared");
+                    + " cached collections compared, " + early.count() + " early locks");
             assertThat(workload.commits()).isGreaterThan(ROUNDS * MoveWorkload.WRITERS / 2);
             assertThat(workload.checkedHits()).isPositive();
+            if (layout == Layout.CLIENTS) {
+                assertThat(early.count()).as("early locks").isPositive();
+            }
         }
     }
 

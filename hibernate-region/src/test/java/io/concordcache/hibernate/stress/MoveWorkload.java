@@ -2,6 +2,7 @@ package io.concordcache.hibernate.stress;
 
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.Deployment;
+import io.concordcache.hibernate.EarlyLocks;
 import io.concordcache.hibernate.stress.MoveEntities.Barrel;
 import io.concordcache.hibernate.stress.MoveEntities.Child;
 import io.concordcache.hibernate.stress.MoveEntities.Crate;
@@ -72,6 +73,7 @@ final class MoveWorkload implements AutoCloseable {
         for (int round = 0; round < rounds; round++) {
             // One node reads for several rounds, because two releases would replace each other's stale entries.
             SessionFactory reader = nodes.get(round / 10 % 2);
+            nodes.forEach(EarlyLocks::forgiveWrongPredictions);
             writeConcurrently(reader, random);
             List<String> expected = readAll(uncached);
             long hits = collectionHits(reader);

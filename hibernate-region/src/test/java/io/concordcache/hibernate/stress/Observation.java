@@ -32,6 +32,12 @@ record Observation(Kind what, long row, long from, long to, List<String> words) 
         NAMED,
         /** The content of all rows, at one moment. */
         ALL,
+        /** A lock was sent with a statement. */
+        EARLY_LOCK,
+        /** An unlock without new state was not awaited. */
+        ASYNC_UNLOCK,
+        /** An unlock with new state was not awaited. */
+        ASYNC_FILL,
         /** A process's second-level cache hits and misses, its query cache hits, and its transactions on the replica. */
         STATISTICS
     }

@@ -34,6 +34,12 @@ final class ObservationLog {
         reads.incrementAndGet();
     }
 
+    /** Records an event that only shows what the test has covered. */
+    void count(Observation.Kind what) {
+        long now = System.nanoTime();
+        write(new Observation(what, 0, now, now, Observation.NONE));
+    }
+
     /** Returns the number of reads since the previous call. */
     long takeReadCount() {
         return reads.getAndSet(0);

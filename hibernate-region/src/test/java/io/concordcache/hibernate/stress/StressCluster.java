@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.stress;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.DatabaseServer;
 import io.concordcache.hibernate.stress.FaultyStore.Canary;
@@ -32,8 +33,8 @@ import java.util.stream.Stream;
 
 /**
  * Runs the applications and their shared database, each in its own process and network namespace. The applications are
- * the members of the cache cluster, except the last, which is a client. Closing stops all processes and keeps their
- * logs.
+ * the members of the cache cluster, except the last, which is a client. Those with even numbers await no unlock.
+ * Closing stops all processes and keeps their logs.
  */
 final class StressCluster implements AutoCloseable {
     static final int ROWS = 8;
@@ -41,10 +42,11 @@ final class StressCluster implements AutoCloseable {
     private static final int MEMBERS = 3;
     private static final int COUNT = 4;
     private static final int THREADS = 3;
-    private static final long PAUSE_NANOS = 200_000;
     private static final int DATABASE_HOST = COUNT + 1;
     /** A process on the database's host. */
     private static final int REPLICA = DATABASE_HOST + 1;
+    /** The cache server of {@link Workload#WITHOUT_DISK}, on the same host. */
+    private static final int SERVER = REPLICA + 1;
     /** The process that runs beside the database: first the schema setup, then the outside writer. */
     private static final int OUTSIDE = 0;
 
@@ -56,10 +58,14 @@ final class StressCluster implements AutoCloseable {
     /** A temporary fault of one application. */
     enum Fault {
         KILL,
+        /** Crashes with an early lock in flight. */
+        DIE_LOCK_SENT,
         /** Crashes while holding soft locks, before the commit. */
         DIE_LOCKED,
         /** Crashes after the commit, before releasing its soft locks. */
         DIE_COMMITTED,
+        /** Crashes with an unlock in flight. */
+        DIE_UNLOCK_SENT,
         STOP,
         CUT,
         /** Drops its outgoing packets to the other applications. */
@@ -137,6 +143,9 @@ final class StressCluster implements AutoCloseable {
                                 host(DATABASE_HOST), databaseDirectory.resolve("replica"), Workload.REPLICA_LAG));
                 assertThat(awaitUp(REPLICA)).isEqualTo("up");
             }
+            if (workload == Workload.WITHOUT_DISK) {
+                startServer();
+            }
             if (workload == Workload.WITH_SQL) {
                 start(
                         OUTSIDE,
@@ -199,7 +208,7 @@ final class StressCluster implements AutoCloseable {
 
     private void start(int number, List<String> command) throws IOException {
         List<String> there =
-                new ArrayList<>(network.in(number == OUTSIDE || number == REPLICA ? DATABASE_HOST : number));
+                new ArrayList<>(network.in(number == OUTSIDE || number > DATABASE_HOST ? DATABASE_HOST : number));
         there.addAll(command);
         Process process = new ProcessBuilder(there)
                 .redirectError(ProcessBuilder.Redirect.appendTo(errors(number).toFile()))
@@ -211,29 +220,55 @@ final class StressCluster implements AutoCloseable {
         return logs.resolve("errors-" + number);
     }
 
-    private void startApplication(int number, long aheadMillis) throws IOException {
+    private void startServer() throws IOException {
+        String address = network.member(DATABASE_HOST).address();
+        start(
+                SERVER,
+                java(List.of(), "server", "concord:local?plaintext=allowed&members=" + address + "&member=" + address));
+        assertThat(awaitUp(SERVER)).as("see %s", errors(SERVER)).isEqualTo("up");
+    }
+
+    /** Kills the server during a burst of writes, and starts an empty one. */
+    void restartServer() throws IOException, InterruptedException {
+        await().until(Workload::isBurst);
+        runFor(random.nextInt(500), Map.of());
+        process(SERVER).toHandle().destroyForcibly();
+        running.remove(SERVER).end();
+        startServer();
+    }
+
+    private String storeUri(int number) {
+        if (workload == Workload.WITHOUT_DISK) {
+            return "concord://" + network.member(DATABASE_HOST).address() + "?operation-timeout=2s";
+        }
         String members = IntStream.rangeClosed(1, MEMBERS)
                 .mapToObj(network::member)
                 .map(Member::address)
                 .collect(Collectors.joining(","));
-        String uri = number > MEMBERS
+        return number > MEMBERS
                 ? "concord://" + members + "?operation-timeout=2s"
                 : "concord:local?operation-timeout=2s&plaintext=allowed&members=" + members + "&member="
                         + network.member(number).address() + "&durability=disk&directory="
                         + directory.resolve("member-" + number);
+    }
+
+    private void startApplication(int number, long aheadMillis) throws IOException {
         start(
                 number,
                 java(
-                        List.of("-javaagent:" + agent + "=" + aheadMillis, workload.option()),
+                        List.of(
+                                "-javaagent:" + agent + "=" + aheadMillis,
+                                workload.option(),
+                                "-Dhibernate.cache.concord.await-unlock=" + (number % 2 != 0)),
                         "application",
-                        uri,
+                        storeUri(number),
                         url(),
                         notes(number).toString(),
                         String.valueOf(ROWS),
                         canary.toString(),
                         String.valueOf(random.nextLong()),
                         String.valueOf(THREADS),
-                        String.valueOf(PAUSE_NANOS)));
+                        String.valueOf(workload.pauseNanos())));
     }
 
     private Path notes(int number) {
@@ -352,8 +387,10 @@ final class StressCluster implements AutoCloseable {
     private void begin(Fault fault, int number) throws Exception {
         switch (fault) {
             case KILL -> process(number).toHandle().destroyForcibly();
+            case DIE_LOCK_SENT -> send(number, "die " + WriteAttempt.Point.LOCK_SENT);
             case DIE_LOCKED -> send(number, "die " + WriteAttempt.Point.LOCKED);
             case DIE_COMMITTED -> send(number, "die " + WriteAttempt.Point.COMMITTED);
+            case DIE_UNLOCK_SENT -> send(number, "die " + WriteAttempt.Point.UNLOCK_SENT);
             case STOP -> signal(number, "STOP");
             case CUT, CUT_OUT, CUT_IN -> cut(fault, number, true);
             case CLOCK -> send(number, "clock " + randomClockOffset());
@@ -363,7 +400,7 @@ final class StressCluster implements AutoCloseable {
 
     private void end(Fault fault, int number) throws Exception {
         switch (fault) {
-            case KILL, DIE_LOCKED, DIE_COMMITTED ->
+            case KILL, DIE_LOCK_SENT, DIE_LOCKED, DIE_COMMITTED, DIE_UNLOCK_SENT ->
                 assertThat(process(number).waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS))
                         .as("application " + number + " ends: " + fault)
                         .isTrue();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.stress.FaultyStore.Canary;
 import io.concordcache.hibernate.stress.Observation.Kind;
+import io.concordcache.hibernate.stress.StressCluster.Fault;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,8 @@ class StressIT {
     private static final long CANARY_SECONDS = 120;
     private static final long CANARY_PERIOD_MILLIS = 5_000;
     private static final int MAX_FAULT_FREE_MILLIS = 5_000;
+    private static final List<Fault> CRASHES =
+            List.of(Fault.DIE_LOCKED, Fault.DIE_LOCK_SENT, Fault.DIE_COMMITTED, Fault.DIE_UNLOCK_SENT);
 
     private final long seed = Long.getLong("stress.seed", System.nanoTime());
     private final Random random = new Random(seed);
@@ -63,6 +66,23 @@ class StressIT {
                 .isGreaterThan(SECONDS);
     }
 
+    /** No writer pauses between its lock and its commit for as long as a restart takes, so a lost lock excuses no read. */
+    @Test
+    @Tag("long")
+    void noReadIsStaleAfterCrashesAndRestartsWithoutADisk() throws Exception {
+        StressCluster applications = open(Database.POSTGRESQL, Workload.WITHOUT_DISK, Canary.NONE);
+        try (applications) {
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
+            for (int round = 0; round < CRASHES.size() || System.nanoTime() - end < 0; round++) {
+                applications.injectFault(CRASHES.get(round % CRASHES.size()));
+                applications.restartServer();
+                applications.awaitHits();
+            }
+            applications.runFor(MAX_FAULT_FREE_MILLIS, Map.of());
+        }
+        assertValidHistory(Database.POSTGRESQL, applications);
+    }
+
     private StressCluster assertNoStaleRead(Database database, Workload workload) throws Exception {
         StressCluster applications = open(database, workload, Canary.NONE);
         try (applications) {
@@ -72,6 +92,11 @@ class StressIT {
                 applications.runFor(random.nextInt(MAX_FAULT_FREE_MILLIS), Map.of());
             }
         }
+        assertValidHistory(database, applications);
+        return applications;
+    }
+
+    private void assertValidHistory(Database database, StressCluster applications) throws IOException {
         Map<Kind, Long> counts = applications.counts();
         String said = database + ", seed " + seed + ", faults " + applications.faults() + ", " + counts
                 + ", hits, misses, query hits and replica transactions of the surviving processes "
@@ -83,7 +108,7 @@ class StressIT {
         assertThat(counts.get(Kind.COMMITTED)).as("commits").isGreaterThan(SECONDS / 2);
         assertThat(counts.get(Kind.ROW)).as("reads").isGreaterThan(10 * SECONDS);
         assertThat(statistics(applications).get(0)).as("hits").isPositive();
-        return applications;
+        assertThat(counts).containsKeys(Kind.EARLY_LOCK, Kind.ASYNC_UNLOCK, Kind.ASYNC_FILL);
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.stress;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.hibernate.EarlyLocks;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.hibernate.stress.Observation.Kind;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.h2.tools.Server;
 import org.hibernate.SessionFactory;
@@ -36,7 +38,7 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.stat.Statistics;
 
 /**
- * Entry point of the stress processes: the database, the schema setup, the outside writer, or an application. Lines on
+ * Entry point of the stress processes: the database, a cache server, the schema setup, the outside writer, or an application. Lines on
  * standard input switch faults on and off; the process exits when the input closes.
  */
 final class StressMain {
@@ -50,6 +52,11 @@ final class StressMain {
             case "h2" -> {
                 Server.createTcpServer("-tcpPort", args[1], "-tcpAllowOthers", "-ifNotExists")
                         .start();
+                System.out.println("up");
+                readCommands(Map.of());
+            }
+            case "server" -> {
+                var unused = open(URI.create(args[1]));
                 System.out.println("up");
                 readCommands(Map.of());
             }
@@ -146,7 +153,7 @@ final class StressMain {
             int threads,
             long pauseNanos)
             throws IOException, ReflectiveOperationException {
-        StandardServiceRegistryBuilder registry = cachedDatabase(database, FaultyStore.on(open(store), canary));
+        StandardServiceRegistryBuilder registry = cachedDatabase(database, FaultyStore.on(open(store), canary, notes));
         if (Workload.ofThisProcess() == Workload.WITH_REPLICA) {
             registry.applySetting("hibernate.connection.provider_class", new RoutingConnections(database));
         }
@@ -157,6 +164,7 @@ final class StressMain {
         if (canary == FaultyStore.Canary.NO_LAG_CHECK) {
             disableLagCheck(factory);
         }
+        start(() -> favorEarlyLocks(factory), "predictor");
         System.out.println("up " + System.currentTimeMillis());
         for (int i = 0; i < threads; i++) {
             start(new StressWorker(factory, notes, rows, new Random(seed + i), pauseNanos), "application-" + i);
@@ -171,6 +179,14 @@ final class StressMain {
                 String.valueOf(seen.getSecondLevelCacheMissCount()),
                 String.valueOf(seen.getQueryCacheHitCount()),
                 String.valueOf(RoutingConnections.replicaTransactions()));
+    }
+
+    /** Keeps erasing wrong predictions. This workload has so many rollbacks that locks would hardly ever be sent early. */
+    private static void favorEarlyLocks(SessionFactory factory) {
+        while (true) {
+            EarlyLocks.forgiveWrongPredictions(factory);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+        }
     }
 
     private static void disableLagCheck(SessionFactory factory) throws ReflectiveOperationException {

@@ -1,11 +1,13 @@
 package io.concordcache.hibernate.stress;
 
 import io.concordcache.hibernate.Stateless;
+import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.stress.Observation.Kind;
 import jakarta.persistence.PersistenceException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,6 +23,7 @@ import org.hibernate.SessionFactory;
 import org.hibernate.SharedSessionContract;
 import org.hibernate.StatelessSession;
 import org.hibernate.Transaction;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.query.MutationQuery;
 import org.hibernate.query.NativeQuery;
 import org.hibernate.query.SelectionQuery;
@@ -283,7 +286,7 @@ final class StressWorker implements Runnable {
                 if (workload == Workload.WITH_SQL) {
                     session.doWork(connection -> attempt.takeSequenceNumbersAndStates(connection, Kind.BEGUN));
                 } else {
-                    session.doWork(attempt::takeSequenceNumbers);
+                    withConnection(session, attempt::takeSequenceNumbers);
                 }
                 transaction.commit();
             } finally {
@@ -291,6 +294,19 @@ final class StressWorker implements Runnable {
                     transaction.rollback();
                 }
             }
+        }
+    }
+
+    /** Mostly avoids {@code doWork}, after which a session neither postpones its locks nor caches what it has written. */
+    private void withConnection(SharedSessionContract session, org.hibernate.jdbc.Work work) {
+        if (random.nextInt(4) == 0) {
+            session.doWork(work);
+            return;
+        }
+        try {
+            work.execute(ConnectionObserver.connectionOf((SharedSessionContractImplementor) session));
+        } catch (SQLException e) {
+            throw new PersistenceException(e);
         }
     }
 
@@ -436,9 +452,9 @@ final class StressWorker implements Runnable {
     private static final String NATIVE =
             "update stress_row set content = :content, version = version + 1 where id between :first and :last";
 
-    private static List<Long> withContent(SharedSessionContract session, String content) {
+    private List<Long> withContent(SharedSessionContract session, String content) {
         List<Long> found = new ArrayList<>();
-        session.doWork(connection -> {
+        withConnection(session, connection -> {
             try (PreparedStatement look = connection.prepareStatement("select id from stress_row where content = ?")) {
                 look.setString(1, content);
                 try (ResultSet result = look.executeQuery()) {

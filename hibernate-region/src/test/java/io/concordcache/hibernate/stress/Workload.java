@@ -6,6 +6,8 @@ import java.util.Map;
 /** Who writes to the database, when, and where readers go. */
 enum Workload {
     HIBERNATE,
+    /** All applications are clients of one server without a disk, so that they outlive its data. */
+    WITHOUT_DISK,
     /** An {@link OutsideWriter} changes the same rows as the applications. Needs PostgreSQL. */
     WITH_SQL,
     /** Read-only transactions load from a replica that lags by {@link #REPLICA_LAG}. Needs PostgreSQL. */
@@ -34,6 +36,11 @@ enum Workload {
     /** Is well below the time between bursts, so that a stale entry can exceed it. */
     Duration maxStaleness() {
         return this == WITH_SQL ? Duration.ofMillis(500) : Duration.ZERO;
+    }
+
+    /** Returns a worker's longest pause between steps. Frequent restarts need spare CPU time. */
+    long pauseNanos() {
+        return this == WITHOUT_DISK ? 80_000_000 : 200_000;
     }
 
     Map<String, Object> settings() {

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -22,10 +24,14 @@ import java.util.concurrent.atomic.AtomicReference;
 final class WriteAttempt implements Synchronization {
     /** A point in a transaction at which the process can be made to crash. */
     enum Point {
-        /** Soft locks are held, and the transaction is not committed. */
+        /** An early lock is in flight. */
+        LOCK_SENT,
+        /** Soft locks are held or postponed, and the transaction is not committed. */
         LOCKED,
         /** The transaction is committed, and soft locks are still held. */
-        COMMITTED
+        COMMITTED,
+        /** An unlock that is not awaited is in flight. */
+        UNLOCK_SENT
     }
 
     /** A simulated application exception. */
@@ -124,6 +130,14 @@ final class WriteAttempt implements Synchronization {
         try (ResultSet result = look.executeQuery()) {
             result.next();
             return result.getLong(1);
+        }
+    }
+
+    /** Lets the transaction continue for a moment, so that the command in flight may or may not reach the store. */
+    static void dieSoonAt(Point point) {
+        if (DEATH.get() == point) {
+            CompletableFuture.delayedExecutor(ThreadLocalRandom.current().nextInt(5), TimeUnit.MILLISECONDS)
+                    .execute(() -> Runtime.getRuntime().halt(1));
         }
     }
 
