@@ -221,7 +221,7 @@ final class NearCacheBenchmark {
         for (int round = 1; round <= ROUNDS; round++) {
             for (Row row : Row.values()) {
                 List<String> said = new ArrayList<>();
-                // One system's leases expire while the other is measured.
+                // The systems alternate.
                 for (Kind kind : List.of(Kind.CONCORD, Kind.HAZELCAST, Kind.CONCORD_WITHOUT, Kind.HAZELCAST_NEAR)) {
                     NodeProcess client = clients.get(kind);
                     if (client == null) {

@@ -105,7 +105,7 @@ public final class NodeProcess implements AutoCloseable {
         answers.add("ended");
     }
 
-    long pid() {
+    public long pid() {
         return process.pid();
     }
 
@@ -173,7 +173,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Kills the process and its descendants. */
-    void kill() {
+    public void kill() {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
         awaitEnd();

@@ -25,7 +25,7 @@ public record Rounds(List<Double> values) {
         return new Rounds(results.stream().map(value::applyAsDouble).toList());
     }
 
-    double median() {
+    public double median() {
         return (values.get(values.size() / 2) + values.get((values.size() - 1) / 2)) / 2;
     }
 

@@ -7,9 +7,11 @@ import io.concordcache.benchmarks.FigureTable.Figure;
 import io.concordcache.benchmarks.JarVersions;
 import io.concordcache.benchmarks.application.SqlChangeComparison.Side;
 import io.concordcache.benchmarks.application.shop.Column;
+import io.concordcache.benchmarks.application.shop.ShopMain;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -53,7 +56,7 @@ public final class ApplicationBenchmark implements Callable<Integer> {
             names = "--columns",
             split = ",",
             paramLabel = "NAME",
-            description = "any of ${COMPLETION-CANDIDATES} (all but watching); ratios need none")
+            description = "any of ${COMPLETION-CANDIDATES} (all but unawaited and watching); ratios need none")
     private List<Column> columns = new ArrayList<>();
 
     @Option(
@@ -63,11 +66,36 @@ public final class ApplicationBenchmark implements Callable<Integer> {
             description = "any of warm, slow, stale, transactions, cold, restart (all)")
     private List<Phase> phases = new ArrayList<>();
 
-    @Option(
-            names = "--sql-changes",
-            description =
-                    "compare clients with and without sql-changes=all, in place of the columns and phases; takes about 6 minutes")
-    private boolean sqlChanges;
+    /** The comparisons that replace the phases. They exclude each other. */
+    static final class Comparison {
+        @Option(
+                names = "--sql-changes",
+                description =
+                        "compare clients with and without sql-changes=all, in place of the columns and phases; takes about 6 minutes")
+        boolean sqlChanges;
+
+        @Option(
+                names = "--round-trips",
+                description = "measure small transactions with 10 ms per round trip, in place of the phases, for none,"
+                        + " client and unawaited; takes about 2 minutes")
+        boolean roundTrips;
+
+        @Option(names = "--commits", description = "like --round-trips, but only the transactions that write")
+        boolean commits;
+
+        @Option(
+                names = "--users",
+                description = "measure concurrent users and failures with 10 ms per round trip, in place of the phases,"
+                        + " for none, client, unawaited and hazelcast; takes about 4 minutes")
+        boolean users;
+
+        Duration roundTrip() {
+            return Duration.ofMillis(roundTrips || commits || users ? 10 : 1);
+        }
+    }
+
+    @ArgGroup
+    private Comparison comparison = new Comparison();
 
     @Option(names = "--smoke", description = "send only a few requests; the latencies mean nothing")
     private boolean smoke;
@@ -109,22 +137,23 @@ public final class ApplicationBenchmark implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Set<Column> chosen = chosenColumns();
-        List<String> compiler = c2
-                ? List.of()
-                : List.of(
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:ReservedCodeCacheSize=128m",
-                        "-XX:Tier3InvocationThreshold=100");
         Path logs = out.resolve("application-logs");
-        try (Testbed testbed = new Testbed(compiler, logs)) {
+        try (Testbed testbed = new Testbed(jvmOptions(), comparison.roundTrip(), logs)) {
             Runtime.getRuntime().addShutdownHook(new Thread(testbed::close));
             String postgreSql = testbed.startDatabase(chosen);
             List<Deployment> deployments = chosen.stream()
                     .map(column -> new Deployment(testbed, column))
                     .toList();
             Measurements measurements = new Measurements();
-            if (sqlChanges) {
+            int rounds = smoke ? 1 : 3;
+            if (comparison.sqlChanges) {
                 write("sql-changes", measureSqlChanges(deployments, measurements), postgreSql);
+            } else if (comparison.roundTrips) {
+                write("round-trips", new RoundTripComparison(started(deployments), rounds).all(), postgreSql);
+            } else if (comparison.commits) {
+                write("commits", new RoundTripComparison(started(deployments), rounds).commits(), postgreSql);
+            } else if (comparison.users) {
+                write("users", new UserComparison(started(deployments), rounds).measure(), postgreSql);
             } else {
                 try {
                     measure(deployments, measurements);
@@ -140,19 +169,44 @@ public final class ApplicationBenchmark implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
-    private Set<Column> chosenColumns() {
-        if (sqlChanges) {
-            return EnumSet.of(Column.CLIENT, Column.WATCHING);
+    private List<String> jvmOptions() {
+        List<String> options = new ArrayList<>();
+        if (!c2) {
+            options.addAll(List.of(
+                    "-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=128m", "-XX:Tier3InvocationThreshold=100"));
         }
-        return columns.isEmpty() ? EnumSet.complementOf(EnumSet.of(Column.WATCHING)) : EnumSet.copyOf(columns);
+        if (comparison.users) {
+            options.add("-D" + ShopMain.POOL_SIZE + "=" + UserComparison.POOL_SIZE);
+        }
+        return options;
     }
 
-    private Phases start(List<Deployment> deployments, Phases.Size size, Measurements measurements) throws Exception {
+    private Set<Column> chosenColumns() {
+        if (comparison.sqlChanges) {
+            return EnumSet.of(Column.CLIENT, Column.WATCHING);
+        }
+        if (!columns.isEmpty()) {
+            return EnumSet.copyOf(columns);
+        }
+        if (comparison.roundTrips || comparison.commits) {
+            return EnumSet.of(Column.NONE, Column.CLIENT, Column.UNAWAITED);
+        }
+        return comparison.users
+                ? EnumSet.of(Column.NONE, Column.CLIENT, Column.UNAWAITED, Column.HAZELCAST)
+                : EnumSet.complementOf(EnumSet.of(Column.UNAWAITED, Column.WATCHING));
+    }
+
+    private List<Deployment> started(List<Deployment> deployments) throws Exception {
         for (Deployment deployment : deployments) {
             progress("starting " + deployment.column());
             deployment.start();
         }
-        Phases runner = new Phases(deployments, size, measurements);
+        progress("started");
+        return deployments;
+    }
+
+    private Phases start(List<Deployment> deployments, Phases.Size size, Measurements measurements) throws Exception {
+        Phases runner = new Phases(started(deployments), size, measurements);
         progress("warming up");
         runner.warmUp(warmUp);
         return runner;

@@ -9,6 +9,7 @@ import io.concordcache.benchmarks.application.shop.Response;
 import io.concordcache.benchmarks.application.shop.Shop;
 import io.concordcache.benchmarks.application.shop.ShopMain;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -89,13 +90,23 @@ final class Deployment {
     private Samples.Sample send(NodeProcess process, Request request)
             throws BenchmarkFailedException, InterruptedException {
         long began = System.nanoTime();
-        Response response = Response.of(process.ask(request.toLine(), Testbed.TIMEOUT));
+        return check(request, began, Response.of(process.ask(request.toLine(), Testbed.TIMEOUT)));
+    }
+
+    /** Checks a response that has just arrived for stale values. */
+    Samples.Sample check(Request request, long began, Response response) {
         boolean isStale =
                 response.values().stream().anyMatch(value -> replacedNanos.getOrDefault(value, began) - began < 0);
         if (request.action().writes()) {
             response.values().forEach(value -> replacedNanos.putIfAbsent(value, System.nanoTime()));
         }
         return new Samples.Sample(request.action(), response, isStale);
+    }
+
+    /** Connects a user to one of the running instances. */
+    UserConnection connect(int user) throws IOException {
+        List<Integer> running = serving.keySet().stream().sorted().toList();
+        return new UserConnection(testbed.socket(column, running.get(user % running.size())));
     }
 
     /** Repeats a request until each instance has served it without SQL. */
@@ -133,6 +144,23 @@ final class Deployment {
         for (int number = column.instances() - 1; number >= 0; number--) {
             command(number, ShopMain.EVICT_ALL);
         }
+    }
+
+    /** Returns when the servers run again. Their connections stay open. */
+    void hangServers(List<Integer> numbers, Duration duration)
+            throws IOException, BenchmarkFailedException, InterruptedException {
+        NodeProcess pause = testbed.pause(numbers.stream()
+                .map(number -> Objects.requireNonNull(servers.get(number)))
+                .toList());
+        try {
+            Thread.sleep(duration.toMillis());
+        } finally {
+            pause.close();
+        }
+    }
+
+    void killInstance(int number) {
+        Objects.requireNonNull(serving.remove(number)).kill();
     }
 
     void restartInstances() throws IOException, BenchmarkFailedException, InterruptedException {

@@ -230,7 +230,7 @@ final class Phases {
         samples.addPackets(deployment.packets() - before);
     }
 
-    private static <T> void concurrently(List<T> arguments, Task<T> task) throws Exception {
+    static <T> void concurrently(List<T> arguments, Task<T> task) throws Exception {
         for (Future<T> done :
                 arguments.stream().map(argument -> start(task, argument)).toList()) {
             done.get(PHASE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);

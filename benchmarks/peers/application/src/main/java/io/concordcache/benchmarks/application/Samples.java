@@ -1,5 +1,6 @@
 package io.concordcache.benchmarks.application;
 
+import io.concordcache.benchmarks.BenchmarkFailedException;
 import io.concordcache.benchmarks.application.shop.Action;
 import io.concordcache.benchmarks.application.shop.Response;
 import java.util.ArrayList;
@@ -43,6 +44,14 @@ final class Samples {
 
     double failed() {
         return count() - successes().size();
+    }
+
+    /** Returns these samples, unless one failed or is stale. */
+    Samples checked() throws BenchmarkFailedException {
+        if (failed() + stale() > 0) {
+            throw new BenchmarkFailedException("a request failed or showed a stale value");
+        }
+        return this;
     }
 
     double meanNanos() {

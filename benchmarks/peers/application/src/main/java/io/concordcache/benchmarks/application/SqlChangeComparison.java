@@ -69,8 +69,8 @@ final class SqlChangeComparison {
         add(
                 "warm mix: " + title,
                 unit,
-                statistic.applyAsDouble(checked(mix.of(Scenario.WARM, Column.CLIENT))),
-                statistic.applyAsDouble(checked(mix.of(Scenario.WARM, Column.WATCHING))));
+                statistic.applyAsDouble(mix.of(Scenario.WARM, Column.CLIENT).checked()),
+                statistic.applyAsDouble(mix.of(Scenario.WARM, Column.WATCHING).checked()));
     }
 
     private void add(String row, Unit unit, double without, double with) {
@@ -107,7 +107,7 @@ final class SqlChangeComparison {
         for (int i = 0; i < size.turn(); i++) {
             samples.add(side.shop().send(i, read));
         }
-        return checked(samples).medianNanos();
+        return samples.checked().medianNanos();
     }
 
     private double hibernateCommits(Side side) throws Exception {
@@ -115,7 +115,7 @@ final class SqlChangeComparison {
         for (int i = 0; i < size.turn() / 5; i++) {
             samples.add(side.shop().send(i, new Request(Action.CHANGE_PRICE, i)));
         }
-        return checked(samples).medianNanos();
+        return samples.checked().medianNanos();
     }
 
     private double sqlTransactions(Side side) throws Exception {
@@ -182,12 +182,5 @@ final class SqlChangeComparison {
         }
         double nanos = (double) (on.writer().shopCpuNanos() - before);
         figures.add(new Figure(row, ON, nanos / size.repetitions(), Unit.NANOSECONDS));
-    }
-
-    private static Samples checked(Samples samples) throws BenchmarkFailedException {
-        if (samples.failed() + samples.stale() > 0) {
-            throw new BenchmarkFailedException("a request failed or showed a stale value");
-        }
-        return samples;
     }
 }

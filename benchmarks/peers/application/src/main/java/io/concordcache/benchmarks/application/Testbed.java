@@ -17,14 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Starts the delayed network, the database and all other processes, and ends them when it is closed. Thread-safe. */
 final class Testbed implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(5);
-
-    private static final int DELAY_MICROS = 500;
 
     private final Path scripts = Path.of(System.getProperty("benchmarks.scripts"));
     private final List<NodeProcess> processes = new CopyOnWriteArrayList<>();
@@ -33,12 +32,14 @@ final class Testbed implements AutoCloseable {
     private final Path data;
     private final NodeProcess network;
 
-    Testbed(List<String> jvmOptions, Path logs) throws IOException, BenchmarkFailedException, InterruptedException {
+    Testbed(List<String> jvmOptions, Duration roundTrip, Path logs)
+            throws IOException, BenchmarkFailedException, InterruptedException {
         this.jvmOptions = jvmOptions;
         this.logs = Files.createDirectories(logs);
+        long delayMicros = TimeUnit.MICROSECONDS.convert(roundTrip) / 2;
         network = new NodeProcess(
                 "the network",
-                List.of("python3", scripts.resolve("network.py").toString(), String.valueOf(DELAY_MICROS)),
+                List.of("python3", scripts.resolve("network.py").toString(), String.valueOf(delayMicros)),
                 logs.resolve("network.log"));
         network.awaitResponse(TIMEOUT);
         data = Files.createTempDirectory("concord-application-");
@@ -76,14 +77,31 @@ final class Testbed implements AutoCloseable {
         return java("instance", column, number, arguments);
     }
 
+    Path socket(Column column, int instance) {
+        return data.resolve(name("instance", column, instance)).resolve(ShopMain.SOCKET);
+    }
+
+    /** Stops processes with {@code SIGSTOP} until the returned one is closed. */
+    NodeProcess pause(List<NodeProcess> paused) throws IOException, BenchmarkFailedException, InterruptedException {
+        List<String> pids =
+                paused.stream().map(process -> String.valueOf(process.pid())).toList();
+        NodeProcess pause = script("pause", pids);
+        pause.awaitResponse(TIMEOUT);
+        return pause;
+    }
+
     /** Returns the packets with data that the nodes of a cache have exchanged so far. */
     synchronized long packets(Column column) throws BenchmarkFailedException, InterruptedException {
         return Long.parseLong(
                 network.ask(column.ports().stream().map(String::valueOf).collect(Collectors.joining(" ")), TIMEOUT));
     }
 
+    private static String name(String role, Column column, int number) {
+        return column + "-" + role + "-" + number;
+    }
+
     private NodeProcess java(String role, Column column, int number, List<String> arguments) throws IOException {
-        String name = column + "-" + role + "-" + number;
+        String name = name(role, column, number);
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-Xms512m", "-Xmx512m", "-XX:+UseG1GC", "-Xlog:disable", "-Xlog:all=error:stderr"));

@@ -23,6 +23,13 @@ final class Traffic {
         random = new Random(seed);
     }
 
+    /** Staggers the price changes of concurrent users, so that they have their share also in a short run. */
+    static Traffic ofUser(int user, int users) {
+        Traffic traffic = new Traffic(user);
+        traffic.writes = user * WRITES_PER_PRICE_CHANGE / users;
+        return traffic;
+    }
+
     /** Every 20 requests have the exact shares, so that short phases are comparable with long ones. */
     Request next() {
         if (pending.isEmpty()) {

@@ -1,6 +1,6 @@
 package io.concordcache.benchmarks.application.shop;
 
-/** A page of the shop, or a transaction on the 100 parts of a bundle. */
+/** A page of the shop, a transaction on the 100 parts of a bundle, or a minimal transaction. */
 public enum Action {
     LIST,
     DETAIL,
@@ -10,9 +10,22 @@ public enum Action {
     READ_BUNDLE,
     FIND_PARTS,
     QUERY_PARTS,
-    INSERT_PARTS;
+    INSERT_PARTS,
+    FIND_VARIANT,
+    LOWER_STOCK,
+    INSERT_PURCHASE,
+    UPDATE_BRANDS,
+    UPDATE_VARIANTS;
+
+    boolean isStateless() {
+        return this == UPDATE_BRANDS || this == UPDATE_VARIANTS;
+    }
 
     public boolean writes() {
-        return this == CHECKOUT || this == CHANGE_PRICE || this == INSERT_PARTS;
+        return switch (this) {
+            case CHECKOUT, CHANGE_PRICE, INSERT_PARTS, LOWER_STOCK, INSERT_PURCHASE, UPDATE_BRANDS, UPDATE_VARIANTS ->
+                true;
+            case LIST, DETAIL, SEARCH, READ_BUNDLE, FIND_PARTS, QUERY_PARTS, FIND_VARIANT -> false;
+        };
     }
 }

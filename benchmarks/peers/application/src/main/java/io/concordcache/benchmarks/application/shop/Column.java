@@ -13,6 +13,8 @@ public enum Column {
     /** Both instances are members, and a server is the third voter. */
     MEMBER("Concord member"),
     CLIENT("Concord client"),
+    /** Like {@link #CLIENT}, with {@code await-unlock=false}. */
+    UNAWAITED("Concord client, `await-unlock=false`"),
     /** Like {@link #CLIENT}, with {@code sql-changes=all}. Runs only on request. */
     WATCHING("Concord client, SQL changes"),
     EHCACHE("Ehcache"),
@@ -41,7 +43,7 @@ public enum Column {
     public List<Integer> servers() {
         return switch (this) {
             case MEMBER -> List.of(2);
-            case CLIENT, WATCHING -> List.of(0, 1, 2);
+            case CLIENT, UNAWAITED, WATCHING -> List.of(0, 1, 2);
             case NONE, SINGLE, EHCACHE, HAZELCAST, REDISSON -> List.of();
         };
     }

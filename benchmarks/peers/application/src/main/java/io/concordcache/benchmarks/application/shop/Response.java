@@ -5,6 +5,7 @@ import java.util.List;
 /**
  * What an instance measured for a request.
  *
+ * @param statements the SQL statements, except for those of a stateless session
  * @param waits how often the thread waited for another thread; reading from the database does not count
  * @param values the prices and stocks that a read showed or a write replaced, each with its row. A row never has the same value twice
  */

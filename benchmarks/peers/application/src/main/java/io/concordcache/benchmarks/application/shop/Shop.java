@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import org.hibernate.Session;
+import org.hibernate.StatelessSession;
 
 /** Serves one request in a session. The constants describe the data of {@code shop.sql}. */
 public final class Shop {
@@ -16,6 +17,7 @@ public final class Shop {
     private static final int VARIANTS = 3;
     private static final int PARTS = 100;
     private static final int PAGE_SIZE = 20;
+    private static final int STATELESS_ROWS = 20;
     private static final long FIRST_NEW_PART = 1_000_000;
 
     private final Session session;
@@ -42,8 +44,39 @@ public final class Shop {
                         .setParameter("id", id)
                         .getResultList());
             case INSERT_PARTS -> insertParts(id);
+            case FIND_VARIANT -> values.add(stock(session.find(Variant.class, id * VARIANTS)));
+            case LOWER_STOCK -> lowerStock(id);
+            case INSERT_PURCHASE -> session.persist(new Purchase());
+            case UPDATE_BRANDS, UPDATE_VARIANTS ->
+                throw new IllegalArgumentException(request + " needs a stateless session");
         }
         return values;
+    }
+
+    /** Returns the {@link Response#values}. */
+    static List<String> serveStateless(StatelessSession session, Request request) {
+        List<String> replaced = new ArrayList<>();
+        if (request.action() == Action.UPDATE_BRANDS) {
+            for (Brand brand : rowsFrom(session, Brand.class, 0)) {
+                brand.name = new StringBuilder(brand.name).reverse().toString();
+                session.update(brand);
+            }
+        } else {
+            for (Variant variant : rowsFrom(session, Variant.class, request.id() * VARIANTS)) {
+                replaced.add(stock(variant));
+                variant.stock--;
+                session.update(variant);
+            }
+        }
+        return replaced;
+    }
+
+    private static <T> List<T> rowsFrom(StatelessSession session, Class<T> type, long id) {
+        List<T> rows = session.createSelectionQuery("from " + type.getSimpleName() + " where id >= :id order by id", type)
+                .setParameter("id", id)
+                .setMaxResults(STATELESS_ROWS)
+                .getResultList();
+        return checked(rows, STATELESS_ROWS);
     }
 
     private void showMenu() {
@@ -89,11 +122,15 @@ public final class Shop {
         Purchase purchase = new Purchase();
         purchase.customer = session.find(Customer.class, id);
         purchase.price = session.find(Product.class, id).price;
+        purchase.variant = lowerStock(id);
+        session.persist(purchase);
+    }
+
+    private Variant lowerStock(long id) {
         Variant variant = lock(Variant.class, id * VARIANTS);
         values.add(stock(variant));
         variant.stock--;
-        purchase.variant = variant;
-        session.persist(purchase);
+        return variant;
     }
 
     private void changePrice(long id) {

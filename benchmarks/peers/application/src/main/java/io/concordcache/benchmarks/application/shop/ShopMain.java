@@ -1,5 +1,6 @@
 package io.concordcache.benchmarks.application.shop;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.concordcache.benchmarks.member.NodeAssignment;
 import io.concordcache.hibernate.SqlChanges;
 import java.io.BufferedReader;
@@ -23,6 +24,12 @@ public final class ShopMain {
     public static final String INSTALL_TRIGGERS = "install-triggers";
     public static final String SHUT_DOWN = "shut-down";
 
+    /** The Unix domain socket for concurrent users, in the directory of the instance. */
+    public static final String SOCKET = "users";
+
+    /** The system property that replaces Hibernate's built-in pool with HikariCP, which waits when it is exhausted. */
+    public static final String POOL_SIZE = "benchmarks.pool-size";
+
     private ShopMain() {}
 
     /** Takes the {@link Column} and the {@link NodeAssignment}. */
@@ -30,8 +37,9 @@ public final class ShopMain {
         PrintStream out = System.out;
         System.setOut(System.err);
         try (BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-            SessionFactory factory = open(
-                    Column.valueOf(args[0]), NodeAssignment.of(List.of(args).subList(1, args.length)));
+            NodeAssignment node = NodeAssignment.of(List.of(args).subList(1, args.length));
+            SessionFactory factory = open(Column.valueOf(args[0]), node);
+            UserListener.start(node.directory().resolve(SOCKET), request -> serve(factory, request));
             out.println("ok up");
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 String answer = "";
@@ -52,12 +60,22 @@ public final class ShopMain {
     }
 
     private static SessionFactory open(Column column, NodeAssignment node) throws IOException {
-        Configuration configuration = new Configuration()
-                .setProperty("hibernate.connection.url", column.jdbcUrl())
-                .setProperty("hibernate.cache.use_query_cache", "true");
+        Configuration configuration = new Configuration().setProperty("hibernate.cache.use_query_cache", "true");
+        Integer poolSize = Integer.getInteger(POOL_SIZE);
+        if (poolSize == null) {
+            configuration.setProperty("hibernate.connection.url", column.jdbcUrl());
+        } else {
+            HikariDataSource pool = new HikariDataSource();
+            pool.setJdbcUrl(column.jdbcUrl());
+            pool.setMaximumPoolSize(poolSize);
+            configuration.getProperties().put("jakarta.persistence.nonJtaDataSource", pool);
+        }
         configuration.getProperties().putAll(CacheSettings.of(column, node));
         if (column == Column.WATCHING) {
             configuration.setProperty("hibernate.cache.concord.sql-changes", "all");
+        }
+        if (column == Column.UNAWAITED) {
+            configuration.setProperty("hibernate.cache.concord.await-unlock", "false");
         }
         Stream.of(
                         Category.class,
@@ -86,10 +104,12 @@ public final class ShopMain {
         long waits = waits();
         long began = System.nanoTime();
         try {
-            List<String> values = factory.fromTransaction(session -> {
-                session.addEventListeners(counter);
-                return new Shop(session).serve(request);
-            });
+            List<String> values = request.action().isStateless()
+                    ? factory.fromStatelessTransaction(session -> Shop.serveStateless(session, request))
+                    : factory.fromTransaction(session -> {
+                        session.addEventListeners(counter);
+                        return new Shop(session).serve(request);
+                    });
             return new Response(false, System.nanoTime() - began, counter.statements, waits() - waits, values);
         } catch (RuntimeException e) {
             e.printStackTrace();
