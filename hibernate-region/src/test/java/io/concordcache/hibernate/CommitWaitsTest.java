@@ -21,6 +21,8 @@ import jakarta.persistence.Id;
 import jakarta.transaction.Synchronization;
 import java.io.IOException;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -59,7 +61,9 @@ class CommitWaitsTest {
         Long id;
     }
 
-    private final List<String> events = new CopyOnWriteArrayList<>();
+    public static final class Procedures { public static void commit(Connection connection) throws SQLException { connection.commit(); } }
+
+ private final List<String> events = new CopyOnWriteArrayList<>();
     private final Databases database = new Databases();
     private final AtomicLong clock = new AtomicLong(1_000_000);
     private final AtomicLong ids = new AtomicLong(100);
@@ -373,7 +377,7 @@ class CommitWaitsTest {
                 session -> session.doWork(Connection::commit),
                 session -> session.createNativeMutationQuery("create table other (id int)")
                         .executeUpdate(),
-                StatelessSession::close);
+                session -> session.createNativeMutationQuery("delete from AuditRow; commit").executeUpdate(), StatelessSession::close);
         for (Consumer<StatelessSession> commit : commits) {
             factory.inTransaction(this::rename);
             StatelessSession session = factory.openStatelessSession();
@@ -462,12 +466,14 @@ class CommitWaitsTest {
     }
 
     @Test
-    void aStatelessRollbackInvalidatesWhatAProcedureHasCommitted() {
-        SessionFactory factory = open();
+    void aStatelessRollbackInvalidatesWhatAProcedureHasCommitted() { SessionFactory factory = open();
+factory.inTransaction(session -> session.doWork(connection -> {
+  try (Statement statement = connection.createStatement()) { statement.execute("create alias commit_now for '" + Procedures.class.getName() + ".commit'"); }
+}));
         factory.inStatelessSession(session -> {
             session.beginTransaction();
             session.update(new Item(1, "new"));
-            session.createNativeQuery("select 1; commit", Integer.class).getResultList();
+            session.createStoredProcedureQuery("commit_now").execute();
             session.getTransaction().rollback();
         });
         assertThat(name(factory)).isEqualTo("new");
@@ -495,5 +501,18 @@ void aBulkUpdateAfterAnEarlyLockIsLockedToo() {
         });
         assertThat(factory.<String>fromSession(session -> session.find(Item.class, 2L).name)).isEqualTo(name);
     }
+}
+
+@Test
+void theLoadOfARowThatIsThenLockedIsNotSent() {
+    SessionFactory factory = open();
+    List<Command> sent = new CopyOnWriteArrayList<>();
+    network = command -> CompletableFuture.completedFuture(sent.add(command));
+    eventually(() -> {
+        factory.getCache().evict(Item.class, 1L);
+        sent.clear();
+        factory.inTransaction(this::rename);
+        assertThat(sent).noneMatch(Command.PutFromLoad.class::isInstance);
+    });
 }
 }

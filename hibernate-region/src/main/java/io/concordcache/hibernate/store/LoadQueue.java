@@ -2,13 +2,17 @@ package io.concordcache.hibernate.store;
 
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Slot;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +86,22 @@ public final class LoadQueue {
         }
     }
 
-    private synchronized List<Load> takeAll() {
+    /** Drops the queued loads of keys that are about to be locked. The store would refuse them, and the unlock would queue behind them. */
+public void discard(List<Slot> locked) {
+    List<Outcome> refused = List.of(new Outcome(Outcome.Status.LOCKED, 0, null, 0));
+    take(locked).forEach(load -> load.outcomes.complete(refused));
+}
+
+private synchronized List<Load> take(List<Slot> slots) {
+    if (queued.isEmpty()) { return List.of(); }
+    Set<Slot> wanted = new HashSet<>(slots);
+    Predicate<Load> isWanted = load -> wanted.contains(load.command.slot());
+    List<Load> taken = queued.stream().filter(isWanted).toList();
+    queued.removeIf(isWanted);
+    return taken;
+}
+
+private synchronized List<Load> takeAll() {
         List<Load> all = queued;
         queued = new ArrayList<>();
         isFlushDue = false;

@@ -36,8 +36,8 @@ final class EarlyLock {
         id = store.newLockId();
         generation = store.generation();
         List<Slot> slots = request.keys().stream().map(LockTarget::slot).toList();
-        outcomes =
-                store.store().submit(new Command.SoftLock(id, timeoutMillis + MAX_LEAD.toMillis(), slots, List.of()));
+        store.loads().discard(slots);
+ outcomes = store.store().submit(new Command.SoftLock(id, timeoutMillis + MAX_LEAD.toMillis(), slots, List.of()));
         expiry = store.runLater(this::releaseUnlessTaken, MAX_LEAD);
     }
 

@@ -113,7 +113,9 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
     private LockClient.LockResult send(StoreConnection store, LockId id, long timeoutMillis, BitSet failed) {
         boolean hasPrefixLocks = store.clearer().hasPrefixLocks();
         LockBuilder builder = new LockBuilder(hasPrefixLocks);
-        keys.forEach(target -> builder.addKey(target.slot()));
+        List<Slot> slots = keys.stream().map(LockTarget::slot).toList();
+ slots.forEach(builder::addKey);
+ store.loads().discard(slots);
         roleLocks.forEach((role, lock) -> builder.addRole(role.region().cacheId(), role, lock));
         failed.set(0, checks.size(), !hasPrefixLocks);
         return store.locks()

@@ -54,9 +54,9 @@ public final class SessionConnection {
         isQueryDue = isDue;
     }
 
-    /** Locks what was postponed if the statement may commit, as DDL and procedures do. */
+    /** Locks what was postponed if the statement may commit, as DDL, a procedure or a script does. */
     public void beforeSql(String sql) {
-        if (!DML.matcher(withoutComment(sql)).lookingAt()) {
+        if (sql.indexOf(';') >= 0 || !DML.matcher(withoutComment(sql)).lookingAt()) {
             barrier.close();
         }
     }
