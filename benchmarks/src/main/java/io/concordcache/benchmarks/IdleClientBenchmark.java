@@ -42,8 +42,10 @@ final class IdleClientBenchmark {
     }
 
     List<Figure> run() throws BenchmarkFailedException, InterruptedException {
-        NodeProcess.Launch server = launcher.server(SystemUnderTest.CONCORD).with(C1).with(NO_KEEP_ALIVE);
-        NodeProcess.Launch client = launcher.client(SystemUnderTest.CONCORD).with(C1).with(NO_KEEP_ALIVE);
+        NodeProcess.Launch server =
+                launcher.server(SystemUnderTest.CONCORD).with(C1).with(NO_KEEP_ALIVE);
+        NodeProcess.Launch client =
+                launcher.client(SystemUnderTest.CONCORD).with(C1).with(NO_KEEP_ALIVE);
         try (ProcessCluster plain = ProcessCluster.launchServers(launcher, SystemUnderTest.CONCORD, SERVERS, server)) {
             NodeProcess plainWriter = prepare(plain, client, 0);
             try (ProcessCluster crowded =

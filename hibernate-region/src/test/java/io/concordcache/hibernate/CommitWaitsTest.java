@@ -61,9 +61,13 @@ class CommitWaitsTest {
         Long id;
     }
 
-    public static final class Procedures { public static void commit(Connection connection) throws SQLException { connection.commit(); } }
+    public static final class Procedures {
+        public static void commit(Connection connection) throws SQLException {
+            connection.commit();
+        }
+    }
 
- private final List<String> events = new CopyOnWriteArrayList<>();
+    private final List<String> events = new CopyOnWriteArrayList<>();
     private final Databases database = new Databases();
     private final AtomicLong clock = new AtomicLong(1_000_000);
     private final AtomicLong ids = new AtomicLong(100);
@@ -377,7 +381,9 @@ class CommitWaitsTest {
                 session -> session.doWork(Connection::commit),
                 session -> session.createNativeMutationQuery("create table other (id int)")
                         .executeUpdate(),
-                session -> session.createNativeMutationQuery("delete from AuditRow; commit").executeUpdate(), StatelessSession::close);
+                session -> session.createNativeMutationQuery("delete from AuditRow; commit")
+                        .executeUpdate(),
+                StatelessSession::close);
         for (Consumer<StatelessSession> commit : commits) {
             factory.inTransaction(this::rename);
             StatelessSession session = factory.openStatelessSession();
@@ -466,10 +472,13 @@ class CommitWaitsTest {
     }
 
     @Test
-    void aStatelessRollbackInvalidatesWhatAProcedureHasCommitted() { SessionFactory factory = open();
-factory.inTransaction(session -> session.doWork(connection -> {
-  try (Statement statement = connection.createStatement()) { statement.execute("create alias commit_now for '" + Procedures.class.getName() + ".commit'"); }
-}));
+    void aStatelessRollbackInvalidatesWhatAProcedureHasCommitted() {
+        SessionFactory factory = open();
+        factory.inTransaction(session -> session.doWork(connection -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("create alias commit_now for '" + Procedures.class.getName() + ".commit'");
+            }
+        }));
         factory.inStatelessSession(session -> {
             session.beginTransaction();
             session.update(new Item(1, "new"));
@@ -490,29 +499,33 @@ factory.inTransaction(session -> session.doWork(connection -> {
         assertThat(name(factory)).isEqualTo("new");
     }
 
-@Test
-void aBulkUpdateAfterAnEarlyLockIsLockedToo() {
-    SessionFactory factory = open();
-    for (String name : List.of("first", "second")) { // the first parses the statement, which may outlast the early lock
-        trained(factory).inTransaction(session -> {
-            rename(session);
-            session.flush();
-            session.createMutationQuery("update Item set name = ?1 where id = 2").setParameter(1, name).executeUpdate();
-        });
-        assertThat(factory.<String>fromSession(session -> session.find(Item.class, 2L).name)).isEqualTo(name);
+    @Test
+    void aBulkUpdateAfterAnEarlyLockIsLockedToo() {
+        SessionFactory factory = open();
+        for (String name :
+                List.of("first", "second")) { // the first parses the statement, which may outlast the early lock
+            trained(factory).inTransaction(session -> {
+                rename(session);
+                session.flush();
+                session.createMutationQuery("update Item set name = ?1 where id = 2")
+                        .setParameter(1, name)
+                        .executeUpdate();
+            });
+            assertThat(factory.<String>fromSession(session -> session.find(Item.class, 2L).name))
+                    .isEqualTo(name);
+        }
     }
-}
 
-@Test
-void theLoadOfARowThatIsThenLockedIsNotSent() {
-    SessionFactory factory = open();
-    List<Command> sent = new CopyOnWriteArrayList<>();
-    network = command -> CompletableFuture.completedFuture(sent.add(command));
-    eventually(() -> {
-        factory.getCache().evict(Item.class, 1L);
-        sent.clear();
-        factory.inTransaction(this::rename);
-        assertThat(sent).noneMatch(Command.PutFromLoad.class::isInstance);
-    });
-}
+    @Test
+    void theLoadOfARowThatIsThenLockedIsNotSent() {
+        SessionFactory factory = open();
+        List<Command> sent = new CopyOnWriteArrayList<>();
+        network = command -> CompletableFuture.completedFuture(sent.add(command));
+        eventually(() -> {
+            factory.getCache().evict(Item.class, 1L);
+            sent.clear();
+            factory.inTransaction(this::rename);
+            assertThat(sent).noneMatch(Command.PutFromLoad.class::isInstance);
+        });
+    }
 }

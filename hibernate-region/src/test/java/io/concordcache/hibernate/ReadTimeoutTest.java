@@ -61,10 +61,14 @@ class ReadTimeoutTest {
     private SessionFactory open(CacheStore store, int nearEntries) {
         return database.open(
                 Map.of(
-                        "hibernate.cache.region.factory_class", "concord",
-                        "hibernate.cache.concord.store", store,
-                        "hibernate.cache.concord.read-timeout", "auto",
-                        "hibernate.cache.concord.near-cache-max-entries", nearEntries),
+                        "hibernate.cache.region.factory_class",
+                        "concord",
+                        "hibernate.cache.concord.store",
+                        store,
+                        "hibernate.cache.concord.read-timeout",
+                        "auto",
+                        "hibernate.cache.concord.near-cache-max-entries",
+                        nearEntries),
                 Item.class);
     }
 
@@ -129,7 +133,8 @@ class ReadTimeoutTest {
                 new Class<?>[] {CacheStore.class},
                 (self, method, arguments) -> switch (method.getName()) {
                     case "submit" -> new CompletableFuture<>();
-                    case "submitLoads" -> Collections.nCopies(((List<?>) arguments[0]).size(), new CompletableFuture<>());
+                    case "submitLoads" ->
+                        Collections.nCopies(((List<?>) arguments[0]).size(), new CompletableFuture<>());
                     default -> method.invoke(client, arguments);
                 });
         try (SessionFactory factory = open(stalledWrites, 100)) {

@@ -452,7 +452,10 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits Forwarding
     }
 
     final @Nullable V getOrLoad(
-            K key, ReadPath.@Nullable HitListener<K> hits, @Nullable ReadDeadline deadline, Function<? super K, ? extends @Nullable V> loader) {
+            K key,
+            ReadPath.@Nullable HitListener<K> hits,
+            @Nullable ReadDeadline deadline,
+            Function<? super K, ? extends @Nullable V> loader) {
         checkOpen(key);
         Objects.requireNonNull(loader, "the loader is null");
         long started = statistics.start();

@@ -87,7 +87,15 @@ enum CacheSetup {
         CacheManager server = Caching.getCachingProvider("io.concordcache.jcache.ConcordCachingProvider")
                 .getCacheManager(member, null);
         try (server) {
-            return run(database, Map.of(FACTORY, "concord", "hibernate.cache.concord.uri", "concord://" + address, "hibernate.cache.concord.read-timeout", "off"));
+            return run(
+                    database,
+                    Map.of(
+                            FACTORY,
+                            "concord",
+                            "hibernate.cache.concord.uri",
+                            "concord://" + address,
+                            "hibernate.cache.concord.read-timeout",
+                            "off"));
         }
     }
 

@@ -96,6 +96,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     private final ServerPool servers;
     private final ScheduledExecutorService scheduler;
     private final GroupCommit commit;
+    private final GroupCommit lockCommit;
     private final WritePipeline writes;
     private final RemoteReader reads;
     private final BulkReader bulkReads;
@@ -230,14 +231,16 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
         relays = channels.relayThrough(servers::byPreference);
         admin = new ClientAdmin(servers, channels, settings.operationTimeout());
         scheduler = StoreThreads.timer("concord-client-timer");
-        commit = new GroupCommit(
+        Supplier<GroupCommit> newCommit = () -> new GroupCommit(
                 this::append,
                 scheduler,
                 settings.operationTimeout(),
                 settings.limits().commandBytes(),
                 traces,
                 breaker);
-        writes = new WritePipeline(commit, settings.limits(), settings.operationTimeout(), observers);
+        commit = newCommit.get();
+        lockCommit = newCommit.get();
+        writes = new WritePipeline(commit, lockCommit, settings.limits(), settings.operationTimeout(), observers);
         reads = new RemoteReader(servers, settings.operationTimeout());
         bulkReads = new BulkReader(servers, channels, settings.operationTimeout());
         servers.onLoadStamp(reads::recordLoadStamp);
@@ -271,6 +274,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
                 counters,
                 settings.operationTimeout());
         commit.start();
+        lockCommit.start();
     }
 
     /** Fails at the start instead of at the first stream. Servers that understand this probe also serve streams on links. */
@@ -709,7 +713,8 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
                 allCounters.stream().mapToLong(ClientCounters::localHits).sum(),
                 allCounters.stream().mapToLong(ClientCounters::remoteReads).sum(),
                 allCounters.stream().mapToLong(ClientCounters::lapsedLeases).sum());
-        return new StoreMetrics(null, commit.metrics(), caches, ShardMetrics.NONE, activity);
+        return new StoreMetrics(
+                null, GroupCommit.totalMetrics(commit, lockCommit), caches, ShardMetrics.NONE, activity);
     }
 
     @Override
@@ -760,6 +765,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
         log.stopped();
         breaker.close();
         commit.close();
+        lockCommit.close();
         if (lease != null) {
             lease.close();
         }

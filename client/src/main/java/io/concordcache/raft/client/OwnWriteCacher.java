@@ -55,8 +55,8 @@ final class OwnWriteCacher {
             LogEntry entry,
             Request request,
             Function<Request, CompletableFuture<Response>> call) {
-        boolean isReading = lease.wasReadingAt(System.nanoTime() - READING_NANOS)
-                && lease.canRevalidateAt(servers.current());
+        boolean isReading =
+                lease.wasReadingAt(System.nanoTime() - READING_NANOS) && lease.canRevalidateAt(servers.current());
         Map<LeasedCache, List<Written>> values = isReading ? admitted(entry.commands()) : Map.of();
         if (values.isEmpty()) {
             return call.apply(request);

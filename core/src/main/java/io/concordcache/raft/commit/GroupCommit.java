@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -352,6 +353,14 @@ public final class GroupCommit implements AutoCloseable {
         } else {
             send(next);
         }
+    }
+
+    public static CommitMetrics totalMetrics(GroupCommit... all) {
+        List<CommitMetrics> each = Stream.of(all).map(GroupCommit::metrics).toList();
+        return new CommitMetrics(
+                each.stream().mapToLong(CommitMetrics::commands).sum(),
+                each.stream().mapToLong(CommitMetrics::entries).sum(),
+                each.stream().mapToLong(CommitMetrics::queued).sum());
     }
 
     public synchronized CommitMetrics metrics() {

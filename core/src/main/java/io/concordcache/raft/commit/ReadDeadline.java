@@ -199,7 +199,8 @@ public final class ReadDeadline {
     }
 
     private StoreUnavailableException expired() {
-        return new StoreUnavailableException("not read: the store is slower than " + setting + " allows", new Expired());
+        return new StoreUnavailableException(
+                "not read: the store is slower than " + setting + " allows", new Expired());
     }
 
     long timeoutNanos() {

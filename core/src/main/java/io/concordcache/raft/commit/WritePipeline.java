@@ -23,13 +23,21 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class WritePipeline {
     private final GroupCommit commit;
+    private final GroupCommit lockCommit;
     private final SizeLimits limits;
     private final Duration operationTimeout;
     private final Observers observers;
 
-    public WritePipeline(GroupCommit commit, SizeLimits limits, Duration operationTimeout, Observers observers) {
+    /** @param lockCommit takes the soft locks, whose callers hold database locks and so should not queue behind loads and unlocks */
+    public WritePipeline(
+            GroupCommit commit,
+            GroupCommit lockCommit,
+            SizeLimits limits,
+            Duration operationTimeout,
+            Observers observers) {
         this.observers = observers;
         this.commit = commit;
+        this.lockCommit = lockCommit;
         this.limits = limits;
         this.operationTimeout = operationTimeout;
     }
@@ -98,7 +106,8 @@ public final class WritePipeline {
     private CompletableFuture<List<Outcome>> send(Command command) {
         try {
             long size = checkedSize(command);
-            return size <= commandBytes() ? commit.submit(command, size) : submitInChunks(command);
+            GroupCommit queue = command instanceof Command.SoftLock ? lockCommit : commit;
+            return size <= commandBytes() ? queue.submit(command, size) : submitInChunks(command);
         } catch (RequestRejectedException | StoreUnavailableException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -53,7 +53,16 @@ public record ClientSettings(
             SizeLimits limits,
             Duration readLease,
             boolean startWithoutServers) {
-        this(clusterName, servers, tls, token, operationTimeout, limits, readLease, startWithoutServers, MemberSettings.DEFAULT_READ_LEASE_KEEP_ALIVE);
+        this(
+                clusterName,
+                servers,
+                tls,
+                token,
+                operationTimeout,
+                limits,
+                readLease,
+                startWithoutServers,
+                MemberSettings.DEFAULT_READ_LEASE_KEEP_ALIVE);
     }
 
     /** Creates settings for a client that needs its servers to start. */
@@ -82,13 +91,29 @@ public record ClientSettings(
     /** Returns a copy with TLS. */
     public ClientSettings with(TlsSettings how) {
         return new ClientSettings(
-                clusterName, servers, how, token, operationTimeout, limits, readLease, startWithoutServers, readLeaseKeepAlive);
+                clusterName,
+                servers,
+                how,
+                token,
+                operationTimeout,
+                limits,
+                readLease,
+                startWithoutServers,
+                readLeaseKeepAlive);
     }
 
     /** Returns a copy with a token. */
     public ClientSettings with(Secret shown) {
         return new ClientSettings(
-                clusterName, servers, tls, shown, operationTimeout, limits, readLease, startWithoutServers, readLeaseKeepAlive);
+                clusterName,
+                servers,
+                tls,
+                shown,
+                operationTimeout,
+                limits,
+                readLease,
+                startWithoutServers,
+                readLeaseKeepAlive);
     }
 
     /** Returns settings with default limits and timeouts. */

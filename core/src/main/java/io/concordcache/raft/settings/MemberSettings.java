@@ -89,7 +89,20 @@ public record MemberSettings(
             SnapshotTriggers snapshots,
             SizeLimits limits,
             int featureLevel) {
-        this(clusterName, durability, directory, listen, cluster, readLease, linkCompression, security, operationTimeout, snapshots, limits, featureLevel, DEFAULT_READ_LEASE_KEEP_ALIVE);
+        this(
+                clusterName,
+                durability,
+                directory,
+                listen,
+                cluster,
+                readLease,
+                linkCompression,
+                security,
+                operationTimeout,
+                snapshots,
+                limits,
+                featureLevel,
+                DEFAULT_READ_LEASE_KEEP_ALIVE);
     }
 
     /** Returns the address to bind, or null for no port at all. */

@@ -10,6 +10,7 @@ import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
@@ -207,8 +208,8 @@ class GroupCommitTest {
     /** The third write's value includes the effect of the second, so it must not follow the first. */
     @Test
     void aSmallWriteDoesNotOvertakeAChunkedOne() {
-        WritePipeline writes =
-                new WritePipeline(commit(LONG), new SizeLimits(100, 1 << 20, 64 << 10), LONG, new Observers());
+        WritePipeline writes = new WritePipeline(
+                commit(LONG), commit(LONG), new SizeLimits(100, 1 << 20, 64 << 10), LONG, new Observers());
         Succession succession = new Succession();
         Mutation large = new Mutation.Put(Bytes.wrap(new byte[100_000]), Expiry.ETERNAL);
         var unused = writes.submit(put(1, Condition.ABSENT), succession);
@@ -610,5 +611,15 @@ class GroupCommitTest {
         assertThat(failure(answers.get(0))).isInstanceOf(OutcomeUnknownException.class);
         log.apply(2);
         assertThat(answers.get(1).get(10, TimeUnit.SECONDS)).singleElement().matches(Outcome::held);
+    }
+
+    @Test
+    void aSoftLockDoesNotQueueBehindOtherCommands() {
+        WritePipeline writes = new WritePipeline(
+                commit(LONG), commit(LONG), new SizeLimits(100, 1 << 20, 64 << 10), LONG, new Observers());
+        Command lock = new Command.SoftLock(new LockId(1, 1), 1_000, List.of(), List.of());
+        List.of(TICK, TICK, lock).forEach(writes::submit);
+
+        assertThat(log.entries).extracting(LogEntry::commands).containsExactly(List.of(TICK), List.of(lock));
     }
 }

@@ -28,7 +28,9 @@ class SecondLevelSimulationTest {
         assertThat(counts.timedOut).as("locks timed out").isGreaterThan((int) SEEDS / 10);
         assertThat(counts.earlyClaimed).as("early locks claimed").isGreaterThan((int) SEEDS);
         assertThat(counts.earlyReleased).as("early locks released").isGreaterThan((int) SEEDS);
-        assertThat(counts.crashedInFlight).as("crashes with a command in flight").isGreaterThan((int) SEEDS / 10);
+        assertThat(counts.crashedInFlight)
+                .as("crashes with a command in flight")
+                .isGreaterThan((int) SEEDS / 10);
         assertThat(counts.repaired).as("lost locks repaired").isGreaterThan((int) SEEDS / 10);
     }
 

@@ -105,7 +105,8 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
         }
         // A peek may be stale, but is all that is known if the read times out.
         Object cached = region().value(bytes, tag(), region().prepareRead(bytes));
-        return compare(rowVersion, key, cached != null ? cached : region().reader().peek(bytes, tag()));
+        return compare(
+                rowVersion, key, cached != null ? cached : region().reader().peek(bytes, tag()));
     }
 
     private int compare(long rowVersion, RegionKey key, @Nullable Object cached) {

@@ -255,7 +255,9 @@ public record RegionSettings(
 
     private static @Nullable Duration parseReadTimeout(@Nullable Object value) {
         try {
-            return value == null ? ReadDeadline.ADAPTIVE : Durations.parseReadTimeout(PREFIX + READ_TIMEOUT, value.toString());
+            return value == null
+                    ? ReadDeadline.ADAPTIVE
+                    : Durations.parseReadTimeout(PREFIX + READ_TIMEOUT, value.toString());
         } catch (IllegalArgumentException e) {
             throw new CacheException(String.valueOf(e.getMessage()), e);
         }

@@ -107,8 +107,12 @@ public final class RegionWriter {
     public void discard(Bytes key) {
         store.loads().flush();
         forgetSent(key);
-        if (offer(key, eviction(key))) { return; }
- if (store.isSlow() && store.isUsable(region)) { var unused = track(key, evict(key), () -> DONE); } else {
+        if (offer(key, eviction(key))) {
+            return;
+        }
+        if (store.isSlow() && store.isUsable(region)) {
+            var unused = track(key, evict(key), () -> DONE);
+        } else {
             var unused = store.read(region, () -> store.store().execute(eviction(key)));
         }
     }

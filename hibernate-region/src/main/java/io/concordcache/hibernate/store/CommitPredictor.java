@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Predicts from the shape of a transaction's locks so far whether it is about to commit without further locks. A node has one log entry in
+ * Predicts from the shape of a transaction's locks so far whether it is about to commit without further locks. A node has one entry of locks in
  * flight, so a lock that is sent too early delays the next one. A wrong prediction is safe. Thread-safe.
  */
 public final class CommitPredictor {

@@ -87,21 +87,23 @@ public final class LoadQueue {
     }
 
     /** Drops the queued loads of keys that are about to be locked. The store would refuse them, and the unlock would queue behind them. */
-public void discard(List<Slot> locked) {
-    List<Outcome> refused = List.of(new Outcome(Outcome.Status.LOCKED, 0, null, 0));
-    take(locked).forEach(load -> load.outcomes.complete(refused));
-}
+    public void discard(List<Slot> locked) {
+        List<Outcome> refused = List.of(new Outcome(Outcome.Status.LOCKED, 0, null, 0));
+        take(locked).forEach(load -> load.outcomes.complete(refused));
+    }
 
-private synchronized List<Load> take(List<Slot> slots) {
-    if (queued.isEmpty()) { return List.of(); }
-    Set<Slot> wanted = new HashSet<>(slots);
-    Predicate<Load> isWanted = load -> wanted.contains(load.command.slot());
-    List<Load> taken = queued.stream().filter(isWanted).toList();
-    queued.removeIf(isWanted);
-    return taken;
-}
+    private synchronized List<Load> take(List<Slot> slots) {
+        if (queued.isEmpty()) {
+            return List.of();
+        }
+        Set<Slot> wanted = new HashSet<>(slots);
+        Predicate<Load> isWanted = load -> wanted.contains(load.command.slot());
+        List<Load> taken = queued.stream().filter(isWanted).toList();
+        queued.removeIf(isWanted);
+        return taken;
+    }
 
-private synchronized List<Load> takeAll() {
+    private synchronized List<Load> takeAll() {
         List<Load> all = queued;
         queued = new ArrayList<>();
         isFlushDue = false;

@@ -37,7 +37,8 @@ final class EarlyLock {
         generation = store.generation();
         List<Slot> slots = request.keys().stream().map(LockTarget::slot).toList();
         store.loads().discard(slots);
- outcomes = store.store().submit(new Command.SoftLock(id, timeoutMillis + MAX_LEAD.toMillis(), slots, List.of()));
+        outcomes =
+                store.store().submit(new Command.SoftLock(id, timeoutMillis + MAX_LEAD.toMillis(), slots, List.of()));
         expiry = store.runLater(this::releaseUnlessTaken, MAX_LEAD);
     }
 
@@ -77,7 +78,8 @@ final class EarlyLock {
      */
     boolean satisfies(LockRequest needed) {
         try {
-            return needed.hasOnlyKeys() && needed.keys().equals(keys)
+            return needed.hasOnlyKeys()
+                    && needed.keys().equals(keys)
                     && Answers.await(outcomes, store.store().operationTimeout())
                             .get(0)
                             .held()

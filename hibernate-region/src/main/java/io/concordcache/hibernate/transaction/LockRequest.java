@@ -114,8 +114,8 @@ record LockRequest(List<LockTarget> keys, Map<RoleHandle, RoleLock> roleLocks, L
         boolean hasPrefixLocks = store.clearer().hasPrefixLocks();
         LockBuilder builder = new LockBuilder(hasPrefixLocks);
         List<Slot> slots = keys.stream().map(LockTarget::slot).toList();
- slots.forEach(builder::addKey);
- store.loads().discard(slots);
+        slots.forEach(builder::addKey);
+        store.loads().discard(slots);
         roleLocks.forEach((role, lock) -> builder.addRole(role.region().cacheId(), role, lock));
         failed.set(0, checks.size(), !hasPrefixLocks);
         return store.locks()

@@ -230,11 +230,13 @@ class OutageTest {
             try (SeContainer container = Container.WELD.start(Prices.class, Managers.class, WithReadTimeout.class)) {
                 Prices prices = container.select(Prices.class).get();
                 ROW.set(1);
-                assertThat(List.of(prices.plain("before"), prices.once("before"))).containsOnly(1);
+                assertThat(List.of(prices.plain("before"), prices.once("before")))
+                        .containsOnly(1);
 
                 cluster.stop("m1");
 
-                assertThat(List.of(prices.plain("during"), prices.once("during"))).containsOnly(1);
+                assertThat(List.of(prices.plain("during"), prices.once("during")))
+                        .containsOnly(1);
                 assertThat(manager.unwrap(StoreHolder.class).store().outage()).isNull();
             }
         }

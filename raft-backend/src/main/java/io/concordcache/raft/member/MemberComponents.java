@@ -136,6 +136,8 @@ final class MemberComponents {
     private final LogWriter writer;
     /** Commits the writes of callers. */
     final GroupCommit commit;
+
+    final GroupCommit lockCommit;
     /** Commits evictions, ticks and read leases separately, so that callers do not wait for them. */
     final GroupCommit backgroundCommit;
 
@@ -235,7 +237,13 @@ final class MemberComponents {
                 cluster == null ? admission : new RollbackGuard(replica, admission));
         commit = groupCommit(registrations.breaker());
         backgroundCommit = groupCommit(CircuitBreaker.disabled());
-        writes = new WritePipeline(commit, settings.limits(), settings.operationTimeout(), observers);
+        lockCommit = groupCommit(registrations.breaker());
+        writes = new WritePipeline(
+                commit,
+                settings.cluster() == null ? commit : lockCommit,
+                settings.limits(),
+                settings.operationTimeout(),
+                observers);
         ticker = new ExpiryTicker(clock, scheduler, backgroundCommit);
 
         PeerConnections others = new PeerConnections(cluster, replica, forwarding);
@@ -598,6 +606,7 @@ final class MemberComponents {
         @Override
         public void failed(StoreUnavailableException why) {
             commit.closeBecause(why);
+            lockCommit.closeBecause(why);
             backgroundCommit.closeBecause(why);
         }
     }

@@ -121,6 +121,7 @@ final class MemberLifecycle implements ExitHook.Task {
                 ? components.replica.state().lastStamp() == Stamp.ZERO
                 : components.monitor.hasBootstrapped();
         components.commit.start();
+        components.lockCommit.start();
         components.backgroundCommit.start();
         if (cluster == null || !needsOperatorToAdd(cluster)) {
             components.levelReconciler.start(isNew);
@@ -350,6 +351,7 @@ final class MemberLifecycle implements ExitHook.Task {
         }
         runStep(components.replicaSupervisor::close);
         runStep(components.commit::close);
+        runStep(components.lockCommit::close);
         runStep(components.backgroundCommit::close);
         runStep(components.barrier::close);
         runStep(components.scheduler::shutdownNow);

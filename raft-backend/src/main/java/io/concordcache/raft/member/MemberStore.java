@@ -2,6 +2,7 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
+import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.Bytes;
@@ -364,12 +365,8 @@ public final class MemberStore implements CacheStore {
 
     /** Sums user and background commit metrics. */
     private StoreMetrics.CommitMetrics commitMetrics() {
-        StoreMetrics.CommitMetrics callers = latest().commit.metrics();
-        StoreMetrics.CommitMetrics own = latest().backgroundCommit.metrics();
-        return new StoreMetrics.CommitMetrics(
-                callers.commands() + own.commands(),
-                callers.entries() + own.entries(),
-                callers.queued() + own.queued());
+        MemberComponents now = latest();
+        return GroupCommit.totalMetrics(now.commit, now.lockCommit, now.backgroundCommit);
     }
 
     @Override

@@ -44,8 +44,9 @@ class ClientActivityIT {
             put(cluster.follower(), cache, "k", "v");
             assertThat(total(operator, ClientActivity::connected)).isZero();
 
-            try (ClientStore client = ClientStore.connect(
-                    RecordCopier.with(ClientSettings.of("concord", cluster.members().subList(0, 1)), Map.of("readLeaseKeepAlive", Duration.ZERO)))) {
+            try (ClientStore client = ClientStore.connect(RecordCopier.with(
+                    ClientSettings.of("concord", cluster.members().subList(0, 1)),
+                    Map.of("readLeaseKeepAlive", Duration.ZERO)))) {
                 assertThat(total(operator, ClientActivity::connected)).isEqualTo(1);
                 assertThat(cluster.store("m1").metrics().clientActivity().connected())
                         .isEqualTo(1);

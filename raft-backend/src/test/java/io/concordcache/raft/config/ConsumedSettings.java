@@ -35,7 +35,8 @@ public final class ConsumedSettings {
         CacheSettings cache = settings.cacheSettings(CACHE);
         if (settings.node() instanceof ClientSettings client) {
             consumed.add(client.clusterName(), client.servers(), client.token(), client.operationTimeout());
-            consumed.add(client.limits(), client.readLease(), client.readLeaseKeepAlive(), client.startWithoutServers());
+            consumed.add(
+                    client.limits(), client.readLease(), client.readLeaseKeepAlive(), client.startWithoutServers());
             consumed.addIdentity(client.tls());
             consumed.add(cache.near().maxStaleness()); // MemberStore.reader keeps no near-cache entries
         } else {
@@ -81,7 +82,12 @@ public final class ConsumedSettings {
         if (cluster == null) {
             return;
         }
-        add(member.address(), member.readLease(), member.readLeaseKeepAlive(), member.linkCompression(), member.security());
+        add(
+                member.address(),
+                member.readLease(),
+                member.readLeaseKeepAlive(),
+                member.linkCompression(),
+                member.security());
         add(cluster.self(), cluster.members(), cluster.joining(), cluster.voters(), cluster.lostMajority());
         if (cluster.hasDynamicMembership() || cluster.startsEmpty()) {
             add(cluster.away()); // VoterPolicy, BootstrapPolicy

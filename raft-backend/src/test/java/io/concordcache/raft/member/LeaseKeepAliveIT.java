@@ -30,7 +30,8 @@ class LeaseKeepAliveIT {
 
     private static ClientStore connect(LocalCluster cluster, Duration keepAlive) {
         return ClientStore.connect(RecordCopier.with(
-                ClientSettings.of("concord", cluster.members().subList(0, 1)), Map.of("readLeaseKeepAlive", keepAlive)));
+                ClientSettings.of("concord", cluster.members().subList(0, 1)),
+                Map.of("readLeaseKeepAlive", keepAlive)));
     }
 
     private static long renewals(ClientStore client) {
@@ -39,13 +40,15 @@ class LeaseKeepAliveIT {
 
     @Test
     void onlyReadsKeepALeaseAlive() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(3, settings -> RecordCopier.with(settings, Map.of("readLease", LEASE)));
+        try (LocalCluster cluster =
+                        LocalCluster.start(3, settings -> RecordCopier.with(settings, Map.of("readLease", LEASE)));
                 ClientStore client = connect(cluster, Duration.ofMillis(1_500))) {
             MemberStore grantor = cluster.store("m1");
             MemberStore updating = cluster.store("m2");
             MemberStore reading = cluster.store("m3");
             long cache = TextCache.create(grantor);
-            assertThat(reading.reader(cache, null).get(KEY, ReadLevel.LINEARIZABLE)).isNull();
+            assertThat(reading.reader(cache, null).get(KEY, ReadLevel.LINEARIZABLE))
+                    .isNull();
             assertThat(updating.get(cache, KEY, ReadLevel.LINEARIZABLE)).isNull();
             assertThat(client.reader(cache, BOUNDS).peek(KEY)).isNull(); // the member sees only the renewals
             await().until(() -> renewals(client) > 1 && isHeld(grantor));
@@ -68,8 +71,8 @@ class LeaseKeepAliveIT {
     /** Otherwise the write would wait for an hour. */
     @Test
     void aClosingClientReleasesItsLease() throws Exception {
-        try (LocalCluster cluster =
-                LocalCluster.start(1, settings -> RecordCopier.with(settings, Map.of("readLease", Duration.ofHours(1))))) {
+        try (LocalCluster cluster = LocalCluster.start(
+                1, settings -> RecordCopier.with(settings, Map.of("readLease", Duration.ofHours(1))))) {
             long cache = TextCache.create(cluster.store("m1"));
             try (ClientStore client = connect(cluster, Duration.ofMinutes(1))) {
                 EntryReader reader = client.reader(cache, BOUNDS);

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class LeasesIT {
     private static LocalCluster start(Duration lease) throws IOException {
-        return LocalCluster.start(3, settings -> RecordCopier.with(settings, Map.of("readLease", lease, "readLeaseKeepAlive", Duration.ZERO)));
+        return LocalCluster.start(
+                3,
+                settings ->
+                        RecordCopier.with(settings, Map.of("readLease", lease, "readLeaseKeepAlive", Duration.ZERO)));
     }
 
     private static boolean isHeld(MemberStore store) {

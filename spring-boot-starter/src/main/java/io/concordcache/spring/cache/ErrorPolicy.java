@@ -31,7 +31,11 @@ final class ErrorPolicy {
     private final Supplier<CacheErrorHandler> handler;
     private final AtomicBoolean warned;
 
-    private ErrorPolicy(boolean runsMethod, @Nullable Duration readTimeout, Supplier<CacheErrorHandler> handler, AtomicBoolean warned) {
+    private ErrorPolicy(
+            boolean runsMethod,
+            @Nullable Duration readTimeout,
+            Supplier<CacheErrorHandler> handler,
+            AtomicBoolean warned) {
         this.runsMethod = runsMethod;
         this.readTimeout = readTimeout;
         this.handler = handler;

@@ -132,7 +132,8 @@ final class SpringCache extends JCacheCache {
         return lookup(key, transaction(), null);
     }
 
-    private @Nullable Object lookup(Object key, @Nullable CacheTransaction transaction, @Nullable Duration readTimeout) {
+    private @Nullable Object lookup(
+            Object key, @Nullable CacheTransaction transaction, @Nullable Duration readTimeout) {
         CacheTransaction.Lookup own = ownChange(key, transaction);
         return own == null
                 ? cache.<@Nullable Object>call(opened -> readTimeout == null
@@ -205,15 +206,17 @@ final class SpringCache extends JCacheCache {
     @Nullable
     Object get(Object key, MemoizedLoader loader, @Nullable Duration readTimeout) {
         CacheTransaction transaction = transaction();
-        return fromStoreValue(cache.call(opened ->
-                new SynchronizedLoad(this, inspect(opened), request(opened, key, transaction), loader).run(readTimeout)));
+        return fromStoreValue(cache.call(
+                opened -> new SynchronizedLoad(this, inspect(opened), request(opened, key, transaction), loader)
+                        .run(readTimeout)));
     }
 
     @Override
     public CompletableFuture<?> retrieve(Object key) {
         CacheTransaction transaction = transaction();
         return AsyncLoadCoordinator.<@Nullable Object>compose(
-                pool, () -> CompletableFuture.<@Nullable Object>completedFuture(retrieved(find(key, transaction, null))));
+                pool,
+                () -> CompletableFuture.<@Nullable Object>completedFuture(retrieved(find(key, transaction, null))));
     }
 
     /** A hit as {@link #retrieve(Object)} gives it; null for a miss. */
@@ -225,8 +228,8 @@ final class SpringCache extends JCacheCache {
     @Override
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
-        return (CompletableFuture<T>) retrieve(
-                new AsyncLoadCoordinator.Call(key, valueLoader, transaction(), null, () -> false, pool, (value, failure) -> {
+        return (CompletableFuture<T>) retrieve(new AsyncLoadCoordinator.Call(
+                key, valueLoader, transaction(), null, () -> false, pool, (value, failure) -> {
                     throw failure;
                 }));
     }

@@ -22,13 +22,15 @@ class ReadTimeoutTest {
     void methodsRunLongBeforeTheOutageIfTheServerHangs() throws IOException {
         List<Member> ports = LocalCluster.freeMembers("m1", "listen");
         Member server = ports.get(0);
-        InetSocketAddress listen = new InetSocketAddress(server.host(), ports.get(1).port());
+        InetSocketAddress listen =
+                new InetSocketAddress(server.host(), ports.get(1).port());
         CompletableFuture<Void> resumed = new CompletableFuture<>();
         try (SlowProxy proxy = new SlowProxy(server.port(), listen.getPort());
                 LocalCluster cluster = LocalCluster.start(
                         List.of(server), settings -> RecordCopier.with(settings, Map.of("listen", listen)));
                 Application client = new Application(List.of(
-                        "concord.servers=" + server.host() + ":" + cluster.members().get(0).port(),
+                        "concord.servers=" + server.host() + ":"
+                                + cluster.members().get(0).port(),
                         "concord.operation-timeout=20s",
                         "concord.annotations.read-timeout=auto"))) {
             for (Style style : Style.values()) {
@@ -38,7 +40,8 @@ class ReadTimeoutTest {
             proxy.pauseUntil(resumed);
             try {
                 for (Style style : Style.values()) {
-                    assertThat(client.read(style, "during", Source.of("computed"))).isEqualTo("computed");
+                    assertThat(client.read(style, "during", Source.of("computed")))
+                            .isEqualTo("computed");
                 }
 
                 assertThat(client.fallbacks() - before).isEqualTo(Style.values().length);

@@ -188,7 +188,8 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         if (leases.takeReads()) {
             renewals.recordRead(now);
         }
-        boolean wanted = renewals.isWanted(now) || (!lease.isZero() && leases.recentReads().anyWithin(keepAliveNanos, now));
+        boolean wanted = renewals.isWanted(now)
+                || (!lease.isZero() && leases.recentReads().anyWithin(keepAliveNanos, now));
         if (wanted && (immediately || renewals.isDue(leases.applied(), now))) {
             requestLease(leases);
         }

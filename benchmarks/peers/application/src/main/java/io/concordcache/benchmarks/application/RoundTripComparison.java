@@ -117,7 +117,8 @@ final class RoundTripComparison {
         for (Deployment shop : deployments) {
             for (Timeline timeline : fault.observe(shop, readers)) {
                 double nanos = (double) timeline.samples().checked().latencies().getMaxValue();
-                figures.add(new Figure("longest `find`: " + fault.title, shop.column().title(), nanos, Unit.NANOSECONDS));
+                figures.add(new Figure(
+                        "longest `find`: " + fault.title, shop.column().title(), nanos, Unit.NANOSECONDS));
             }
         }
     }

@@ -62,9 +62,11 @@ final class UserComparison {
 
     /** Each user continues its sequence of requests from one run to the next. */
     private static Users users(Duration thinkTime, UnaryOperator<Request> change) {
-        List<Traffic> traffic =
-                IntStream.range(0, USERS).mapToObj(user -> Traffic.ofUser(user, USERS)).toList();
-        return new Users(USERS, thinkTime, user -> () -> change.apply(traffic.get(user).next()));
+        List<Traffic> traffic = IntStream.range(0, USERS)
+                .mapToObj(user -> Traffic.ofUser(user, USERS))
+                .toList();
+        return new Users(
+                USERS, thinkTime, user -> () -> change.apply(traffic.get(user).next()));
     }
 
     /** Shows every product on each instance, and then runs the mix. */
@@ -97,7 +99,8 @@ final class UserComparison {
         timelines.stream()
                 .map(timeline -> timeline.samples().failed())
                 .reduce(Double::sum)
-                .map(failed -> new Figure(fault.title + ": failed", shop.column().title(), failed, Unit.COUNT))
+                .map(failed ->
+                        new Figure(fault.title + ": failed", shop.column().title(), failed, Unit.COUNT))
                 .ifPresent(figures::add);
     }
 

@@ -72,7 +72,8 @@ public final class Shop {
     }
 
     private static <T> List<T> rowsFrom(StatelessSession session, Class<T> type, long id) {
-        List<T> rows = session.createSelectionQuery("from " + type.getSimpleName() + " where id >= :id order by id", type)
+        List<T> rows = session.createSelectionQuery(
+                        "from " + type.getSimpleName() + " where id >= :id order by id", type)
                 .setParameter("id", id)
                 .setMaxResults(STATELESS_ROWS)
                 .getResultList();
