@@ -112,6 +112,7 @@
       io.concordcache.annotations.cdi.CacheIntercepted
       io.concordcache.annotations.cdi.CacheInterceptor
       io.concordcache.annotations.cdi.CacheMethodsBean
+      io.concordcache.hibernate.CacheReport
       io.concordcache.hibernate.ConcordIntegrator
       io.concordcache.hibernate.ConcordRegionFactory
       io.concordcache.hibernate.ConcordStrategies
@@ -204,6 +205,7 @@
       io.concordcache.raft.store.ReadLevel
       io.concordcache.raft.store.RegionUse
       io.concordcache.raft.store.RequestRejectedException
+      io.concordcache.raft.store.RoleUse
       io.concordcache.raft.store.ShardMetrics
       io.concordcache.raft.store.StartException
       io.concordcache.raft.store.StoreException

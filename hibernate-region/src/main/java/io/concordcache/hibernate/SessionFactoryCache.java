@@ -41,6 +41,7 @@ import io.concordcache.hibernate.transaction.SharedTransaction;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.RoleUse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -252,6 +253,12 @@ final class SessionFactoryCache implements RegionContext {
             throw new IllegalStateException("the session factory has not run its integrators yet");
         }
         return known;
+    }
+
+    List<RoleUse> roleUses() {
+        synchronized (regions) {
+            return regions.stream().flatMap(each -> each.roleUses().stream()).toList();
+        }
     }
 
     StatementListener invalidator() {

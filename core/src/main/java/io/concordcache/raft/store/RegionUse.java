@@ -39,7 +39,7 @@ public record RegionUse(long localHits, long remoteHits, long misses, long waits
                 Math.max(0, waitedNanos - earlier.waitedNanos));
     }
 
-    private static long sum(long a, long b) {
+    static long sum(long a, long b) {
         return a + Math.min(b, Long.MAX_VALUE - a);
     }
 }

@@ -20,8 +20,13 @@ public final class RoleClears {
 
     private final Map<Key, Long> counts = new ConcurrentHashMap<>();
     private final List<Consumer<Key>> listeners = new CopyOnWriteArrayList<>();
+    private final RoleUses uses = new RoleUses();
 
     private RoleClears() {}
+
+    RoleUses uses() {
+        return uses;
+    }
 
     /** Returns the counts of a store. */
     public static RoleClears of(CacheStore store) {

@@ -13,6 +13,7 @@ import io.concordcache.hibernate.read.DomainReader;
 import io.concordcache.hibernate.read.References;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.region.RoleCounters;
 import io.concordcache.hibernate.region.ValueTag;
 import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RoleHandle;
@@ -20,6 +21,7 @@ import io.concordcache.hibernate.store.RoleLock;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.store.MissReason;
 import jakarta.persistence.CacheStoreMode;
 import java.io.Serializable;
 import java.util.Arrays;
@@ -46,6 +48,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     private final Role role;
     private final AccessType type;
     private final ValueTag tag;
+    private final RoleCounters counters;
 
     /** Null until the mapping is known. */
     private volatile @Nullable Boolean hasReferences;
@@ -61,6 +64,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         this.hibernateRegion = region;
         this.role = role;
         this.type = type;
+        this.counters = region.counters().of(role.label());
         this.tag = new ValueTag(region.context(), mapping -> mapping.signature(role));
     }
 
@@ -106,21 +110,40 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     }
 
     @Override
-    public boolean isReadable(SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity) {
-        context().checkTenant(session);
-        return storesValues()
-                && region.isUsable()
-                && !isBypassedBy(session, entity)
-                && !TransactionSync.of(session).locks().isPending(handle(), key)
-                && (isImmutable() || TransactionSync.of(session).view().allowsHits())
-                && !TransactionSync.of(session).view().isAboutToChange(handle(), key)
-                && context().freshness().allows(role, key, session);
+    public final RoleCounters counters() {
+        return counters;
     }
 
     @Override
-    public final @Nullable Object read(SharedSessionContractImplementor session, Bytes key, boolean isLocal) {
+    public final @Nullable MissReason bypassReason(
+            SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity) {
+        context().checkTenant(session);
         TransactionSync transaction = TransactionSync.of(session);
-        return region.value(
+        if (!storesValues()) {
+            return tag.isAvailable() ? MissReason.BYPASSED_VISIBILITY : tag.missReason();
+        }
+        if (!region.isUsable()) {
+            return MissReason.STORE_UNAVAILABLE;
+        }
+        if (isBypassedBy(session, entity)) {
+            return transaction.isRootTenant() || readsOtherValues(session, entity) ? MissReason.BYPASSED_SESSION : MissReason.BYPASSED_FILTER;
+        }
+        if (transaction.locks().isPending(handle(), key)) {
+            return MissReason.BYPASSED_OWN_WRITE;
+        }
+        if (!isImmutable() && !transaction.view().allowsHits()) {
+            return MissReason.BYPASSED_ISOLATION;
+        }
+        if (transaction.view().isAboutToChange(handle(), key)) {
+            return MissReason.LOCKED;
+        }
+        return context().freshness().allows(role, key, session) ? null : MissReason.BYPASSED_SQL_CHANGES;
+    }
+
+    @Override
+    public final Object lookUp(SharedSessionContractImplementor session, Bytes key, boolean isLocal) {
+        TransactionSync transaction = TransactionSync.of(session);
+        return region.lookUp(
                 key,
                 tag.get(),
                 isLocal,
@@ -190,8 +213,12 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     @Override
     public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
-        if (!isCacheable(key) || !invalidator().isReachable((RegionKey) key) || !allowsHit(session, (RegionKey) key)) {
-            region.counters().miss();
+        if (!isCacheable(key) || !invalidator().isReachable((RegionKey) key)) {
+            counters.miss(MissReason.BYPASSED_KEY);
+            return null;
+        }
+        if (!allowsHit(session, (RegionKey) key)) {
+            counters.miss(MissReason.BYPASSED_UNSAFE_HIT);
             return null;
         }
         Object value = DomainReader.read(this, session, (RegionKey) key);

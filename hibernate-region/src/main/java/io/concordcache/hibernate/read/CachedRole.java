@@ -1,7 +1,9 @@
 package io.concordcache.hibernate.read;
 
 import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.RoleCounters;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.store.MissReason;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
@@ -10,16 +12,29 @@ import org.jspecify.annotations.Nullable;
 public interface CachedRole {
     BaseRegion region();
 
+    RoleCounters counters();
+
     /** Returns whether the session may read the key from the cache now. The entity type is null for other data. */
-    boolean isReadable(SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity);
+    default boolean isReadable(SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity) {
+        return bypassReason(session, key, entity) == null;
+    }
+
+    /** Returns why the key is not {@linkplain #isReadable readable}, or null if it is. */
+    @Nullable
+    MissReason bypassReason(SharedSessionContractImplementor session, Bytes key, @Nullable EntityPersister entity);
 
     /**
      * Returns the value of a readable key by a linearizable read, or null if it is absent or too new for the session's transaction.
      *
      * @param isLocal the result of {@link BaseRegion#prepareRead}
      */
-    @Nullable
-    Object read(SharedSessionContractImplementor session, Bytes key, boolean isLocal);
+    default @Nullable Object read(SharedSessionContractImplementor session, Bytes key, boolean isLocal) {
+        Object found = lookUp(session, key, isLocal);
+        return found instanceof MissReason ? null : found;
+    }
+
+    /** As {@link #read}, but returns the {@link MissReason} instead of null. */
+    Object lookUp(SharedSessionContractImplementor session, Bytes key, boolean isLocal);
 
     /** Returns the tag of the values. A key must have been {@linkplain #isReadable readable}. */
     long tag();

@@ -8,6 +8,7 @@ import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.transaction.RegionReads;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.store.MissReason;
 import java.util.List;
 import java.util.Objects;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -26,29 +27,35 @@ public final class DomainReader {
         PlannedFind find = PlannedFind.of(session);
         Object collected = find == null ? null : find.valueOf(key);
         if (collected != null) {
-            region.countHit(!TransactionSync.of(session).reads().takeArrival(region, key.bytes()));
+            role.counters().hit(!TransactionSync.of(session).reads().takeArrival(region, key.bytes()));
             return collected;
         }
         boolean hasPlan = FetchPlans.affect(session, key.entity());
         PlannedFind starting = hasPlan && find != null && find.takeRoot(key) ? find : null;
-        if ((hasPlan && starting == null) || !role.isReadable(session, key.bytes(), key.entity())) {
-            region.counters().miss();
+        MissReason bypass = hasPlan && starting == null
+                ? MissReason.BYPASSED_FETCH_PLAN
+                : role.bypassReason(session, key.bytes(), key.entity());
+        if (bypass != null) {
+            role.counters().miss(bypass);
             return null;
         }
         if (isNaturalId(key) && isSkippedCheck(region, session, key.bytes())) {
             return null;
         }
         boolean isLocal = region.prepareRead(key.bytes());
-        Object value = isLocal ? role.read(session, key.bytes(), true) : readRemote(role, session, key);
-        boolean isHit = value != null
-                && (starting == null
-                        ? isWorthServing(role, session, key, value)
-                        : starting.collect(region.context(), key, value));
-        if (!isHit) {
-            region.counters().miss();
+        Object value = isLocal ? role.lookUp(session, key.bytes(), true) : readRemote(role, session, key);
+        if (value instanceof MissReason reason) {
+            role.counters().miss(reason, key.bytes());
             return null;
         }
-        region.countHit(!TransactionSync.of(session).reads().takeArrival(region, key.bytes()) && isLocal);
+        boolean isHit = starting == null
+                ? isWorthServing(role, session, key, value)
+                : starting.collect(region.context(), key, value);
+        if (!isHit) {
+            role.counters().miss(starting == null ? MissReason.BYPASSED_COST : MissReason.BYPASSED_FETCH_PLAN);
+            return null;
+        }
+        role.counters().hit(!TransactionSync.of(session).reads().takeArrival(region, key.bytes()) && isLocal);
         return value;
     }
 
@@ -63,27 +70,28 @@ public final class DomainReader {
                 : !region.reader().isLocal(key) && Callers.isNaturalIdCheck();
     }
 
-    private static @Nullable Object readRemote(
+    /** Returns the value or the {@link MissReason}. A key that is not worth a round trip is presumed absent. */
+    private static Object readRemote(
             CachedRole role, SharedSessionContractImplementor session, RegionKey key) {
         BaseRegion region = role.region();
         RegionReads reads = TransactionSync.of(session).reads().of(region);
         if (reads.wasLastReadAMiss() && key.entity() != null && Callers.isTransienceCheck()) {
-            return null;
+            return MissReason.ABSENT;
         }
         if (!isNaturalId(key) && reads.isWorthPrefetching(key.bytes())) {
             prefetchPending(role, session, key);
         }
         if (region.reader().isLocal(key.bytes())) {
-            return role.read(session, key.bytes(), true);
+            return role.lookUp(session, key.bytes(), true);
         }
-        Object value = null;
+        Object value = region.context().store().isSlow() ? MissReason.STORE_SLOW : MissReason.ABSENT;
         if (reads.isWorthAsking(key.bytes())) {
             if (reads.isFirstRoundTrip()) {
                 prefetchCollections(session, key);
             }
-            value = role.read(session, key.bytes(), false);
+            value = role.lookUp(session, key.bytes(), false);
         }
-        reads.recordRemoteRead(value != null);
+        reads.recordRemoteRead(!(value instanceof MissReason));
         return value;
     }
 

@@ -22,9 +22,11 @@ import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.MissReason;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.StoreCacheHandle;
 import io.concordcache.raft.store.StoreException;
 import java.time.Duration;
@@ -126,7 +128,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
         SentLoadTracker sent = copies == null || isReplica
                 ? null
                 : new SentLoadTracker(store.memory().nearCaches(), maxDecoded);
-        counters.register(store, cacheName);
+        counters.register(store, cacheName, this::roleUses);
         store().clearer().readLevel(existing.id());
         return new OpenCache(
                 existing.id(),
@@ -258,13 +260,9 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
         counters.waited(System.nanoTime() - beganNanos);
     }
 
-    /** Counts a hit, which is local if the session did not wait for the entry. */
-    public final void countHit(boolean isLocal) {
-        if (isLocal) {
-            counters.localHit();
-        } else {
-            counters.remoteHit();
-        }
+    /** Returns the counts of the region's roles. Timestamps have none, because their lookups are part of a query's. */
+    public final List<RoleUse> roleUses() {
+        return isTimestamps() ? List.of() : counters.uses(cacheName);
     }
 
     /** Waits for this node's write of the key, and returns whether a read then needs no round trip. The region must be open. */
@@ -275,23 +273,18 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
     }
 
     /**
-     * Returns the decoded value, or null if it is absent or has another tag.
+     * Returns the decoded value if it has the tag and its version is visible, and otherwise the {@link MissReason}.
      *
      * @param isLocal the result of {@link #prepareRead}
      */
-    public final @Nullable Object value(Bytes key, long tag, boolean isLocal) {
-        return value(key, tag, isLocal, version -> true);
-    }
-
-    /** The same, but also returns null unless the entry's version is visible. */
-    public final @Nullable Object value(Bytes key, long tag, boolean isLocal, LongPredicate isVisible) {
+    public final Object lookUp(Bytes key, long tag, boolean isLocal, LongPredicate isVisible) {
         OpenCache from = opened();
         long began = isLocal ? 0 : System.nanoTime();
-        Object value = from.writer.isOverdue(key) ? null : from.reader.value(key, tag, isVisible);
+        Object value = from.writer.isOverdue(key) ? MissReason.STORE_SLOW : from.reader.lookUp(key, tag, isVisible);
         if (!isLocal) {
             recordWaitSince(began);
         }
-        if (value == null && !store().isSlow()) {
+        if (value instanceof MissReason && !store().isSlow()) {
             from.writer.forgetSent(key);
         }
         return value;

@@ -12,6 +12,7 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.store.MissReason;
 import java.util.List;
 import java.util.TimeZone;
 import java.util.function.BiPredicate;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueryResultsRegionImpl extends BaseRegion implements QueryResultsRegion {
     private final ValueTag tag;
+    private final RoleCounters lookups;
 
     private final BiPredicate<SharedSessionContractImplementor, Object> isWorthServing;
 
@@ -35,21 +37,28 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         super(context, name, RegionSettings.Kind.QUERY);
         this.isWorthServing = isWorthServing;
         tag = new ValueTag(context, CacheMapping::querySignature);
+        lookups = counters().of(name);
     }
 
-    /** A query's key lacks the point in history at which its session reads. */
-    private boolean isUsableBy(SharedSessionContractImplementor session) {
+    /** Returns null if the session may use the region. A query's key lacks the point in history at which its session reads. */
+    private @Nullable MissReason bypassReason(SharedSessionContractImplementor session) {
         SessionReads.Query query = TransactionSync.of(session).reads().query();
         if (query != null && GeneratedSelect.selectsAggregate(query.statement())) {
             context()
                     .warnOnce(
                             "Queries that select a JSON, XML or struct embeddable read the database, because Hibernate cannot read one from the query cache");
-            return false;
+            return MissReason.BYPASSED_MAPPING;
         }
-        return tag.isAvailable()
-                && context().database().visibility().isSharedQuery(query == null ? null : query.statement())
-                && isUsable()
-                && !SessionInternals.readsHistory(session);
+        if (!tag.isAvailable()) {
+            return tag.missReason();
+        }
+        if (!context().database().visibility().isSharedQuery(query == null ? null : query.statement())) {
+            return MissReason.BYPASSED_VISIBILITY;
+        }
+        if (!isUsable()) {
+            return MissReason.STORE_UNAVAILABLE;
+        }
+        return SessionInternals.readsHistory(session) ? MissReason.BYPASSED_SESSION : null;
     }
 
     private Bytes key(Object key, SharedSessionContractImplementor session) {
@@ -60,8 +69,9 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
 
     @Override
     public @Nullable Object getFromCache(Object key, SharedSessionContractImplementor session) {
-        if (!isUsableBy(session) || !TransactionSync.of(session).view().allowsHits()) {
-            counters().miss();
+        MissReason bypass = bypassReason(session);
+        if (bypass != null || !TransactionSync.of(session).view().allowsHits()) {
+            lookups.miss(bypass != null ? bypass : MissReason.BYPASSED_ISOLATION);
             return null;
         }
         Bytes name = key(key, session);
@@ -72,16 +82,16 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                         instanceof TimestampsRegionImpl timestamps) {
             timestamps.prefetch(query);
         }
-        Object result = value(name, tag.get(), isLocal);
-        if (result == null || !isWorthServing.test(session, result)) {
-            counters().miss();
+        Object result = lookUp(name, tag.get(), isLocal, version -> true);
+        if (result instanceof MissReason || !isWorthServing.test(session, result)) {
+            lookups.miss(result instanceof MissReason reason ? reason : MissReason.BYPASSED_COST, name);
             return null;
         }
         TransactionSync.of(session).origin().onUnofferedRows();
         if (query == null) {
-            countHit(isLocal);
+            lookups.hit(isLocal);
         } else {
-            query.setOnEnd(() -> countHit(isLocal)); // unless Hibernate finds the result stale, and replaces it
+            query.setOnEnd(() -> lookups.hit(isLocal)); // unless Hibernate finds the result stale, and replaces it
         }
         return result;
     }
@@ -92,10 +102,10 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
     public void putIntoCache(Object key, Object value, SharedSessionContractImplementor session) {
         SessionReads.Query query = TransactionSync.of(session).reads().query();
         if (query != null && query.setOnEnd(null)) {
-            counters().miss();
+            lookups.miss(query.staleReason());
         }
         boolean hasChanges = TransactionSync.of(session).locks().hasPending();
-        if (!isUsableBy(session)
+        if (bypassReason(session) != null
                 || (hasChanges && !readsUnchangedTables(session, query))
                 || TransactionSync.of(session).getCachingTimestamp() == Stamp.ZERO
                 || !context().freshness().allowsLoadOfSpaces(TimestampsRegionImpl.tablesOf(query), session)) {

@@ -3,32 +3,30 @@ package io.concordcache.hibernate.region;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.RegionUse;
+import io.concordcache.raft.store.RoleUse;
+import io.concordcache.raft.store.RoleUses;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Counts how a region's lookups were served and how long its callers waited for the store. Thread-safe. */
 public final class RegionCounters implements AutoCloseable {
-    private final LongAdder localHits = new LongAdder();
-    private final LongAdder remoteHits = new LongAdder();
-    private final LongAdder misses = new LongAdder();
+    private final Map<String, RoleCounters> roles = new ConcurrentHashMap<>();
     private final LongAdder waits = new LongAdder();
     private final LongAdder waitedNanos = new LongAdder();
 
     private CacheStore.@Nullable Subscription registration;
 
-    /** Counts a value that was found in this JVM. */
-    public void localHit() {
-        localHits.increment();
+    /** Returns the counters of a role, which the caller should keep. */
+    public RoleCounters of(String role) {
+        return roles.computeIfAbsent(role, RoleCounters::new);
     }
 
-    /** Counts a value that was fetched from a server. */
-    public void remoteHit() {
-        remoteHits.increment();
-    }
-
-    /** Counts a lookup that found no usable value. */
-    public void miss() {
-        misses.increment();
+    List<RoleUse> uses(String cacheName) {
+        return roles.values().stream().map(role -> role.use(cacheName)).toList();
     }
 
     /** Counts one awaited round trip, for any number of keys. */
@@ -38,15 +36,15 @@ public final class RegionCounters implements AutoCloseable {
     }
 
     public long localHits() {
-        return localHits.sum();
+        return roles.values().stream().mapToLong(RoleCounters::localHits).sum();
     }
 
     public long remoteHits() {
-        return remoteHits.sum();
+        return roles.values().stream().mapToLong(RoleCounters::remoteHits).sum();
     }
 
     public long misses() {
-        return misses.sum();
+        return roles.values().stream().mapToLong(RoleCounters::misses).sum();
     }
 
     public long waits() {
@@ -58,11 +56,16 @@ public final class RegionCounters implements AutoCloseable {
     }
 
     /** Publishes the counts in the store's metrics, unless they are already published. */
-    public synchronized void register(CacheStore store, String cacheName) {
+    public synchronized void register(CacheStore store, String cacheName, Supplier<List<RoleUse>> uses) {
         if (registration == null) {
-            registration = store.countUse(
+            CacheStore.Subscription ofRegion = store.countUse(
                     cacheName,
                     () -> new CacheUse(new RegionUse(localHits(), remoteHits(), misses(), waits(), waitedNanos())));
+            CacheStore.Subscription ofRoles = RoleUses.of(store).add(uses);
+            registration = () -> {
+                ofRegion.close();
+                ofRoles.close();
+            };
         }
     }
 

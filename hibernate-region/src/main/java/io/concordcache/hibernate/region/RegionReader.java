@@ -10,6 +10,7 @@ import io.concordcache.raft.near.HeapEstimator;
 import io.concordcache.raft.near.NearCacheMap;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.JvmHeap;
+import io.concordcache.raft.store.MissReason;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.List;
 import java.util.Objects;
@@ -103,25 +104,29 @@ public final class RegionReader {
         });
     }
 
-    /** Returns the decoded value by a linearizable read, or null if it is absent, has another tag, or its version is not visible. */
-    @Nullable
-    Object value(Bytes key, long tag, LongPredicate isVisible) {
+    /** Returns the decoded value by a linearizable read, or the {@link MissReason}. */
+    Object lookUp(Bytes key, long tag, LongPredicate isVisible) {
         NearEntry known = near == null ? null : near.get(key);
         if (known != null
                 && Boolean.TRUE.equals(
                         store.read(region, () -> known.isCurrent(reader, key, ReadLevel.LINEARIZABLE)))) {
-            return isVisible.test(known.version()) ? known.value() : null;
+            return isVisible.test(known.version()) ? Objects.requireNonNull(known.value()) : MissReason.BYPASSED_ISOLATION;
         }
         long revision = reader.revision(key);
-        Entry entry = entry(key);
-        if (entry == null || !isVisible.test(entry.version())) {
-            return null;
+        Object found = store.readInTime(
+                region,
+                () -> Objects.<Object>requireNonNullElse(reader.get(key, ReadLevel.LINEARIZABLE), MissReason.ABSENT));
+        if (!(found instanceof Entry entry)) {
+            return found != null ? found : store.isSlow() ? MissReason.STORE_SLOW : MissReason.STORE_UNAVAILABLE;
+        }
+        if (!isVisible.test(entry.version())) {
+            return MissReason.BYPASSED_ISOLATION;
         }
         if (near == null || known == null || !known.isDecodedFrom(entry)) {
-            return decode(key, tag, entry, revision);
+            return Objects.requireNonNullElse(decode(key, tag, entry, revision), MissReason.OTHER_MAPPING);
         }
         near.put(key, new NearEntry(revision, entry, Objects.requireNonNull(known.value()), known.valueBytes));
-        return known.value();
+        return Objects.requireNonNull(known.value());
     }
 
     private @Nullable Object decode(Bytes key, long tag, Entry entry, long revision) {

@@ -14,6 +14,7 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.store.MissReason;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,8 +31,11 @@ import org.jspecify.annotations.Nullable;
  * a transaction that changes the space commits, the entry is absent and all query results for the space are stale.
  */
 public final class TimestampsRegionImpl extends BaseRegion implements TimestampsRegion {
+    private final RoleCounters lookups;
+
     public TimestampsRegionImpl(RegionContext context, String name) {
         super(context, name, RegionSettings.Kind.TIMESTAMPS);
+        lookups = counters().of(name);
     }
 
     /**
@@ -42,32 +46,47 @@ public final class TimestampsRegionImpl extends BaseRegion implements Timestamps
     public Object getFromCache(Object key, SharedSessionContractImplementor session) {
         Bytes space = KeyCodec.ofQuerySpace(key);
         TransactionSync transaction = TransactionSync.of(session);
-        if (isExcluded(key)
-                || context().mapping().limitations().isBypassedSpace(key)
-                || !isUsable()
-                || transaction.locks().isSpacePending(this, space)
-                || transaction.view().isAboutToChange(RoleHandle.ofRegion(this), space)
-                || !context().freshness().allowsSpace(String.valueOf(key), session)) {
-            return Long.MAX_VALUE;
+        if (isExcluded(key) || context().mapping().limitations().isBypassedSpace(key)) {
+            return unknown(transaction, MissReason.BYPASSED_EXCLUDED_TABLE);
+        }
+        if (!isUsable()) {
+            return unknown(transaction, MissReason.STORE_UNAVAILABLE);
+        }
+        if (transaction.locks().isSpacePending(this, space)) {
+            return unknown(transaction, MissReason.BYPASSED_OWN_WRITE);
+        }
+        if (transaction.view().isAboutToChange(RoleHandle.ofRegion(this), space)) {
+            return unknown(transaction, MissReason.LOCKED);
+        }
+        if (!context().freshness().allowsSpace(String.valueOf(key), session)) {
+            return unknown(transaction, MissReason.BYPASSED_SQL_CHANGES);
         }
         boolean isLocal = prepareRead(space);
         if (writer().isOverdue(space)) {
-            counters().miss();
-            return Long.MAX_VALUE;
+            lookups.miss(MissReason.STORE_SLOW);
+            return unknown(transaction, MissReason.STORE_SLOW);
         }
         Entry entry = isLocal
                 ? reader().entry(space)
                 : readRemote(space, transaction.reads().query());
         if (entry != null) {
-            countHit(isLocal);
+            lookups.hit(isLocal);
             return transaction.view().shows(entry.version()) ? entry.version() : Long.MAX_VALUE;
         }
-        counters().miss();
+        lookups.miss(MissReason.ABSENT);
         if (store().isSlow()) {
-            return Long.MAX_VALUE;
+            return unknown(transaction, MissReason.STORE_SLOW);
         }
         // Not mapped, cleared, or a writer's lock expired: recreate the entry unless it is locked.
         var unused = store().offer(this, new Command.PutFromLoad(slot(space), store().now(), Bytes.EMPTY));
+        return Long.MAX_VALUE;
+    }
+
+    private static long unknown(TransactionSync transaction, MissReason reason) {
+        SessionReads.Query query = transaction.reads().query();
+        if (query != null) {
+            query.setStaleReason(reason);
+        }
         return Long.MAX_VALUE;
     }
 

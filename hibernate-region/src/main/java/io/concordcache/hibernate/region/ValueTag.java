@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.raft.store.MissReason;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,11 @@ public final class ValueTag {
             }
         }
         return tag != null;
+    }
+
+    /** Returns why the tag is not {@linkplain #isAvailable available}. */
+    public MissReason missReason() {
+        return context.settings().invalidateOnly() ? MissReason.BYPASSED_INVALIDATE_ONLY : MissReason.BYPASSED_MAPPING;
     }
 
     /** Returns the tag, which must be {@linkplain #isAvailable available}. */

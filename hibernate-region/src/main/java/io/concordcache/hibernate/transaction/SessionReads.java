@@ -3,6 +3,7 @@ package io.concordcache.hibernate.transaction;
 import io.concordcache.hibernate.store.LoadQueue;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.store.MissReason;
 import jakarta.transaction.Status;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class SessionReads {
     public static final class Query {
         private final JdbcOperationQuery statement;
         private @Nullable Runnable onEnd;
+        private MissReason staleReason = MissReason.OUTDATED;
 
         private Query(JdbcOperationQuery statement) {
             this.statement = statement;
@@ -31,6 +33,15 @@ public final class SessionReads {
 
         public JdbcOperationQuery statement() {
             return statement;
+        }
+
+        /** Returns why Hibernate has rejected the cached result, if it has. */
+        public MissReason staleReason() {
+            return staleReason;
+        }
+
+        public void setStaleReason(MissReason reason) {
+            staleReason = reason;
         }
 
         /** Sets what runs when the statement ends, and returns whether that replaces something. */
