@@ -37,6 +37,9 @@ public final class CacheReport {
      * @throws IllegalStateException if it is closed, or Concord is not its second-level cache
      */
     public static CacheReport of(EntityManagerFactory factory) {
+        if (!factory.isOpen()) {
+            throw new IllegalStateException("the session factory is closed");
+        }
         SessionFactoryImplementor sessions = factory.unwrap(SessionFactoryImplementor.class);
         ConcordRegionFactory regions = ConcordRegionFactory.of(sessions);
         if (regions == null) {

@@ -190,7 +190,13 @@ final class SessionFactoryCache implements RegionContext {
             poller.start();
             changeMetrics.register(store.store(), poller);
         }
-        ClearReport.of(this).ifPresent(LOG::warn);
+        ClearReport clears = ClearReport.of(this);
+        clears.message().ifPresent(LOG::warn);
+        for (Role role : mapping().cachedRoles()) {
+            if (CacheMapping.access(sessionFactory(), role) instanceof DomainAccess access) {
+                access.counters().setMapping(keys.prefix(role), clears.likelyReason(role));
+            }
+        }
     }
 
     /** Adds the triggers for changes by plain SQL to a schema that Hibernate has created or updated. */

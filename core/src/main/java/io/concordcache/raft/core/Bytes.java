@@ -33,7 +33,8 @@ public final class Bytes implements Comparable<Bytes> {
         return array.length;
     }
 
-    boolean startsWith(Bytes prefix) {
+    /** Returns whether these bytes begin with the prefix. */
+    public boolean startsWith(Bytes prefix) {
         int length = prefix.length();
         return length <= array.length && Arrays.equals(array, 0, length, prefix.array, 0, length);
     }

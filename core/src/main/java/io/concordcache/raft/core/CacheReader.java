@@ -1,5 +1,7 @@
 package io.concordcache.raft.core;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,10 +12,15 @@ import org.jspecify.annotations.Nullable;
  */
 @Deprecated(since = "0.3.0")
 public final class CacheReader {
+    private static final int MAX_PREFIXES = 1024;
+
     private final CacheState state;
     private final Revisions revisions;
     private volatile boolean bounded;
     private volatile @Nullable CacheData data;
+
+    /** By the hash of the prefix, which is empty for the whole cache. Not part of the replicated state. */
+    private final Map<Integer, Long> clears = new ConcurrentHashMap<>();
 
     CacheReader(CacheState state, CacheData data, Revisions revisions) {
         this.state = state;
@@ -69,6 +76,19 @@ public final class CacheReader {
         return (revision & 1) == 0
                 && revisions.of(key) == revision
                 && (expiresAtMillis == Expiry.NEVER || expiresAtMillis > Stamp.millis(state.lastStamp()));
+    }
+
+    /** Returns about how often this replica has removed all keys with the prefix. */
+    public long clears(Bytes prefix) {
+        return clears.getOrDefault(Bytes.EMPTY.hashCode(), 0L)
+                + (prefix.length() == 0 ? 0 : clears.getOrDefault(prefix.hashCode(), 0L));
+    }
+
+    void countClear(Bytes prefix) {
+        if (clears.size() > MAX_PREFIXES) {
+            clears.clear();
+        }
+        clears.merge(prefix.hashCode(), 1L, Long::sum);
     }
 
     Revisions revisions() {

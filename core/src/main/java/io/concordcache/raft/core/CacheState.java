@@ -468,6 +468,7 @@ public final class CacheState {
         }
         data.footprint().release();
         empty.footprint().redefined(inForce(data.info()).definition());
+        cache.countClear(Bytes.EMPTY);
         cache.replace(empty);
         changes.add(new Change(Change.Kind.CLEARED, cacheId, Bytes.EMPTY, null, null, stamp));
         return new Outcome(Outcome.Status.HELD, 0, null, 0);

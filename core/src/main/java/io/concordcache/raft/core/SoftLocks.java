@@ -163,6 +163,10 @@ final class SoftLocks {
             if (lock.prefixes.add(new Slot(prefix.cacheId(), prefix.prefix()))) {
                 cache.validator().holdPrefix(prefix.prefix());
             }
+            CacheReader reader = state.reader(prefix.cacheId());
+            if (reader != null && prefix.since() == 0) {
+                reader.countClear(prefix.prefix());
+            }
             cache.removeSelected(prefix, stamp, changes);
         }
         return new Outcome(Outcome.Status.HELD, 0, failed, stamp);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -269,6 +270,7 @@ public final class LeasedNearCache {
             CacheView<?> copies = caches.get(cacheId);
             if (copies != null) {
                 copies.scope = new Generation(known); // in constant time, because writes wait
+                copies.fullInvalidations.incrementAndGet();
                 served = true;
             }
         }
@@ -319,6 +321,7 @@ public final class LeasedNearCache {
     public final class CacheView<V> {
         private final ConcurrentMap<Bytes, CachedRead<V>> map;
         private final OwnWritePolicy ownWrites = new OwnWritePolicy();
+        private final AtomicLong fullInvalidations = new AtomicLong();
 
         /** Null while there is no lease. */
         private volatile @Nullable Generation scope;
@@ -373,6 +376,11 @@ public final class LeasedNearCache {
                 }
             }
             return copies;
+        }
+
+        /** Returns how often the member has invalidated this cache as a whole. */
+        public long fullInvalidations() {
+            return fullInvalidations.get();
         }
 
         /** Returns the entry of a key even if it may be stale, or null. */

@@ -81,6 +81,14 @@ public interface EntryReader extends AutoCloseable {
         return () -> revision != NO_REVISION && isAt(key, revision, Expiry.NEVER, ReadLevel.LINEARIZABLE);
     }
 
+    /**
+     * Returns a count that grows when this JVM learns that all keys with the prefix were removed; 0 if it cannot tell. Sends no request.
+     * Only a hint for statistics: it may miss a clear, count a smaller removal, or start again.
+     */
+    default long clears(Bytes prefix) {
+        return 0;
+    }
+
     /** Returns the number of reads served from the near cache; 0 if there is no near cache. */
     default long copyHits() {
         return 0;

@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Why a lookup in a Hibernate region was a miss. Internal to Concord; applications and other nodes see the labels. */
 public enum MissReason {
-    ABSENT("Entries were never loaded, or were evicted. If this lasts after the warm-up, raise the region's bounds or TTL."),
+    ABSENT("Entries were never loaded, or were evicted or invalidated one by one. If this lasts after the warm-up without writes, raise the region's bounds or TTL."),
     LOCKED("Rows were read while they were being written. Shorten the writing transactions, or do not cache the role."),
     OUTDATED("Writes to their tables outdate the results. Cache only queries on tables that rarely change."),
     OTHER_MAPPING("Instances with another mapping, database or namespace share the region, or its values cannot be decoded. Finish the deployment, or set hibernate.cache.region_prefix."),
     STORE_SLOW("The store did not answer in time. Check its load and the network, or raise read-timeout."),
     STORE_UNAVAILABLE("The store could not be read. Check its health and the application's log."),
-    CLEARED("Another instance or an operator cleared the role. The report of that instance names the cause."),
+    CLEARED("The role was cleared, probably by another instance or an operator. The report of that instance names the cause."),
     CLEARED_BULK_STATEMENT("Bulk or native statements clear the role. Change entities instead, and declare the tables of native statements."),
     CLEARED_SUBQUERY("Writes to a table that a subquery or @Synchronize reads clear the role. Use a formula on one table, or store the result in a column."),
     CLEARED_CASCADE("Cascades in the database clear the role. Map and cache the child table, or let Hibernate cascade."),

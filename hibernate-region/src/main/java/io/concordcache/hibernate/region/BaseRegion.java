@@ -4,6 +4,7 @@ import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionConfiguration;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.BestEffort;
+import io.concordcache.hibernate.store.ClearCause;
 import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.hibernate.store.StoreFailures;
@@ -128,12 +129,12 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
         SentLoadTracker sent = copies == null || isReplica
                 ? null
                 : new SentLoadTracker(store.memory().nearCaches(), maxDecoded);
-        counters.register(store, cacheName, this::roleUses);
+        counters.register(store, cacheName, this::roleUses, this::storeClears);
         store().clearer().readLevel(existing.id());
         return new OpenCache(
                 existing.id(),
-                new RegionReader(context, this, entries, maxDecoded),
-                new RegionWriter(store(), this, entries, sent),
+                new RegionReader(context, this, entries, maxDecoded, counters),
+                new RegionWriter(store(), this, entries, sent, counters),
                 isReplica);
     }
 
@@ -260,6 +261,16 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
         counters.waited(System.nanoTime() - beganNanos);
     }
 
+    @Override
+    public final void recordClear(Bytes prefix, ClearCause cause) {
+        counters.onClear(prefix, cause.missReason());
+    }
+
+    private long storeClears(Bytes prefix) {
+        OpenCache from = handle.current();
+        return from == null ? 0 : from.reader.clears(prefix);
+    }
+
     /** Returns the counts of the region's roles. Timestamps have none, because their lookups are part of a query's. */
     public final List<RoleUse> roleUses() {
         return isTimestamps() ? List.of() : counters.uses(cacheName);
@@ -314,6 +325,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
     @Override
     public final void clear() {
         store().execute(this, Command.Clear::new);
+        recordClear(Bytes.EMPTY, ClearCause.EVICTION);
         afterClear();
     }
 

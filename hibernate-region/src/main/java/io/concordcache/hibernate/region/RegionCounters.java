@@ -1,7 +1,10 @@
 package io.concordcache.hibernate.region;
 
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
+import io.concordcache.raft.store.MissReason;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.RoleUses;
@@ -9,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Counts how a region's lookups were served and how long its callers waited for the store. Thread-safe. */
@@ -18,11 +23,34 @@ public final class RegionCounters implements AutoCloseable {
     private final LongAdder waits = new LongAdder();
     private final LongAdder waitedNanos = new LongAdder();
 
+    private volatile ToLongFunction<Bytes> storeClears = prefix -> 0;
     private CacheStore.@Nullable Subscription registration;
 
     /** Returns the counters of a role, which the caller should keep. */
     public RoleCounters of(String role) {
-        return roles.computeIfAbsent(role, RoleCounters::new);
+        return roles.computeIfAbsent(role, first -> new RoleCounters(role, prefix -> storeClears.applyAsLong(prefix)));
+    }
+
+    void onCached(Bytes key) {
+        withRoleOf(key, role -> role.onCached(key));
+    }
+
+    void onLoadOutcome(Bytes key, Outcome outcome) {
+        // An outcome without a timestamp is that of a load which this node has dropped before its own write.
+        withRoleOf(key, role -> role.onLoadOutcome(key, !outcome.held() && outcome.afterVersion() != 0));
+    }
+
+    private void withRoleOf(Bytes key, Consumer<RoleCounters> action) {
+        for (RoleCounters role : roles.values()) {
+            if (key.startsWith(role.prefix())) {
+                action.accept(role);
+                return;
+            }
+        }
+    }
+
+    void onClear(Bytes prefix, MissReason reason) {
+        roles.values().stream().filter(role -> role.prefix().startsWith(prefix)).forEach(role -> role.onClear(reason));
     }
 
     List<RoleUse> uses(String cacheName) {
@@ -56,7 +84,8 @@ public final class RegionCounters implements AutoCloseable {
     }
 
     /** Publishes the counts in the store's metrics, unless they are already published. */
-    public synchronized void register(CacheStore store, String cacheName, Supplier<List<RoleUse>> uses) {
+    public synchronized void register(CacheStore store, String cacheName, Supplier<List<RoleUse>> uses, ToLongFunction<Bytes> clears) {
+        storeClears = clears;
         if (registration == null) {
             CacheStore.Subscription ofRegion = store.countUse(
                     cacheName,

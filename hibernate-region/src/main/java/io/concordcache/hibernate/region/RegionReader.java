@@ -41,11 +41,13 @@ public final class RegionReader {
     private final StoreConnection store;
     private final RegionHandle region;
     private final EntryReader reader;
+    private final RegionCounters counters;
     private final ValueCodec values;
     private final @Nullable NearCacheMap<Bytes, NearEntry> near;
 
     /** @param maxDecoded how many decoded values to keep; 0 for none */
-    RegionReader(RegionContext context, RegionHandle region, EntryReader reader, long maxDecoded) {
+    RegionReader(RegionContext context, RegionHandle region, EntryReader reader, long maxDecoded, RegionCounters counters) {
+        this.counters = counters;
         this.store = context.store();
         this.region = region;
         this.reader = reader;
@@ -76,6 +78,11 @@ public final class RegionReader {
         return known != null && known.isDecodedFrom(entry)
                 ? known.value()
                 : decode(key, tag, entry, EntryReader.NO_REVISION);
+    }
+
+    /** See {@link EntryReader#clears}. */
+    long clears(Bytes prefix) {
+        return Objects.requireNonNullElse(store.read(region, () -> reader.clears(prefix)), 0L);
     }
 
     /** See {@link EntryReader#prefetch}. */
@@ -135,6 +142,7 @@ public final class RegionReader {
             // The columns of a native query refer to the session factory's types, which are not counted.
             long valueBytes = HeapEstimator.of(value, entry.value().length(), Type.class::isInstance);
             near.put(key, new NearEntry(revision, entry, value, valueBytes));
+            counters.onCached(key);
         }
         return value;
     }

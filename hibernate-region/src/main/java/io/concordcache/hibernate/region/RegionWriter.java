@@ -29,6 +29,7 @@ public final class RegionWriter {
     private final StoreConnection store;
     private final RegionHandle region;
     private final EntryReader reader;
+    private final RegionCounters counters;
 
     /** Null on a member, and without a near cache. */
     private final @Nullable SentLoadTracker sent;
@@ -40,7 +41,8 @@ public final class RegionWriter {
     /** The writes in flight that a read has stopped waiting for, and that may remove a stale entry. */
     private final Map<Bytes, Pending> overdue = new ConcurrentHashMap<>();
 
-    RegionWriter(StoreConnection store, RegionHandle region, EntryReader reader, @Nullable SentLoadTracker sent) {
+    RegionWriter(StoreConnection store, RegionHandle region, EntryReader reader, @Nullable SentLoadTracker sent, RegionCounters counters) {
+        this.counters = counters;
         this.store = store;
         this.region = region;
         this.reader = reader;
@@ -72,6 +74,7 @@ public final class RegionWriter {
         CompletableFuture<List<Outcome>> queued = store.loads()
                 .add(region, load, transaction.view().nextLoad(load.began()))
                 .thenApply(outcomes -> {
+                    counters.onLoadOutcome(key, outcomes.get(0));
                     Bytes replaced = outcomes.get(0).beforeValue();
                     if (replaced != null) {
                         store.runLater(() -> onReplaced.accept(replaced));
@@ -223,6 +226,7 @@ public final class RegionWriter {
 
     /** Records that this node is storing a value; see {@link #wasSent}. */
     public void recordSent(Bytes key, Bytes value) {
+        counters.onCached(key);
         if (sent != null) {
             sent.add(key, value);
         }

@@ -13,6 +13,9 @@ import io.concordcache.hibernate.mapping.MappedTable;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.TableChange;
 import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.store.ClearCause;
+import io.concordcache.raft.store.MissReason;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -34,13 +37,14 @@ public final class ClearReport {
     /** The names of the roles, by the write and its remedy. */
     private final Map<String, Set<String>> roles = new TreeMap<>();
 
+    private final Map<Role, MissReason> reasons = new HashMap<>();
+
     private ClearReport(RegionContext context) {
         this.context = context;
         mapping = context.mapping();
     }
 
-    /** Returns one message, or nothing if there is no such mapping. */
-    public static Optional<String> of(RegionContext context) {
+    public static ClearReport of(RegionContext context) {
         ClearReport report = new ClearReport(context);
         DatabaseSchema schema = Objects.requireNonNullElseGet(
                 context.database().schema(), () -> new DatabaseSchema(List.of(), Map.of(), Set.of()));
@@ -53,17 +57,28 @@ public final class ClearReport {
                 cascades.from(table).forEach(rule -> report.checkCascade(rule, cascades, schema));
             }
         }
-        return report.roles.isEmpty()
+        return report;
+    }
+
+    /** Returns the reason for misses after a clear of the role, which names the cause if the mapping has exactly one. */
+    public MissReason likelyReason(Role role) {
+        return reasons.getOrDefault(role, MissReason.CLEARED);
+    }
+
+    /** Returns one message, or nothing if there is no such mapping. */
+    public Optional<String> message() {
+        return roles.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
                         "These writes of single rows clear all cached entries of a role (see 'What still clears' in docs/hibernate.md):"
-                                + report.roles.entrySet().stream()
+                                + roles.entrySet().stream()
                                         .map(each -> "\n  " + String.join(", ", each.getValue()) + ": " + each.getKey())
                                         .collect(Collectors.joining()));
     }
 
-    private void add(Role role, String write, String remedy) {
+    private void add(Role role, ClearCause cause, String write, String remedy) {
         if (mapping.signature(role) != null && !context.database().visibility().isKnownToDiffer(role)) {
+            reasons.merge(role, cause.missReason(), (one, other) -> one == other ? one : MissReason.CLEARED);
             roles.computeIfAbsent(write + ". " + remedy, first -> new TreeSet<>())
                     .add(role.label());
         }
@@ -73,6 +88,7 @@ public final class ClearReport {
         if (context.database().roles().keyEquality(role).collation() == Collation.LOOSE && !hasGeneratedUuids(role)) {
             add(
                     role,
+                    ClearCause.AMBIGUOUS_ID,
                     "each change, because keys may differ in Java but not in the database, by case, scale or time zone",
                     "Use an integer, UUID or Instant, or give the column a case-sensitive collation, as with @Collate");
         }
@@ -103,6 +119,7 @@ public final class ClearReport {
         if (keys == null && dependency.use() == Dependency.Use.SUBQUERY) {
             add(
                     role,
+                    ClearCause.SUBQUERY,
                     write + " by a subquery or @Synchronize",
                     "Use a formula on one table, as in 'from child c where c.parent_id = id', or store the result in a column");
         } else if (keys == null
@@ -110,10 +127,11 @@ public final class ClearReport {
                 || !mapping.table(dependency.table()).storesAsBound(keys.columns())) {
             add(
                     role,
+                    ClearCause.UNKNOWN_KEY,
                     write + ", because no plain columns lead to its key",
                     "Join by identifiers, without formulas, custom SQL, column transformers, composite user types or TABLE_PER_CLASS");
         } else if (mapping.isPerTenant(role) && !writers.stream().allMatch(mapping::isPerTenant)) {
-            add(role, write + ", which all tenants share", "If that is frequent, do not cache the role");
+            add(role, ClearCause.SHARED_BY_TENANTS, write + ", which all tenants share", "If that is frequent, do not cache the role");
         } else if (keys.referrers() != null && !isSelectable(keys.referrers().table(), schema)) {
             addUnselectable(role, write, keys.referrers().table());
         }
@@ -143,6 +161,7 @@ public final class ClearReport {
                 if (foreignKey.isEmpty()) {
                     add(
                             reader.role(),
+                            ClearCause.CASCADE,
                             write,
                             referenced == null
                                     ? "Use ON DELETE CASCADE or SET NULL"
@@ -150,13 +169,14 @@ public final class ClearReport {
                 } else if (!isNoticed && !(change.equals(rule.effect()) && reader.readsAll(foreignKey))) {
                     add(
                             reader.role(),
+                            ClearCause.CASCADE,
                             write,
                             "Map and cache that table with its foreign key (with on-unavailable=fail, and without sql-changes), or let Hibernate cascade instead");
                 } else if (!isSelectable(child, schema)) {
                     addUnselectable(reader.role(), write, child);
                 } else if (mapping.isPerTenant(reader.role())
                         && !parent.roles().stream().allMatch(mapping::isPerTenant)) {
-                    add(reader.role(), write + " for all tenants", "If that is frequent, do not cache the role");
+                    add(reader.role(), ClearCause.SHARED_BY_TENANTS, write + " for all tenants", "If that is frequent, do not cache the role");
                 }
             }
         }
@@ -170,6 +190,7 @@ public final class ClearReport {
     private void addUnselectable(Role role, String write, String table) {
         add(
                 role,
+                ClearCause.UNKNOWN_KEY,
                 write + ", because its keys cannot be selected",
                 "The table " + table + " needs a unique name, the SELECT privilege and no row-level security");
     }

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.store;
 
+import io.concordcache.raft.store.MissReason;
 import java.util.Locale;
 
 /** Why all entries of a role are invalidated. The labels are the values of a meter's tag. */
@@ -15,6 +16,23 @@ public enum ClearCause {
     EVICTION,
     OUTAGE,
     FEATURE_LEVEL;
+
+    /** Returns the reason for the misses that follow. */
+    public MissReason missReason() {
+        return switch (this) {
+            case BULK_STATEMENT -> MissReason.CLEARED_BULK_STATEMENT;
+            case SUBQUERY -> MissReason.CLEARED_SUBQUERY;
+            case CASCADE -> MissReason.CLEARED_CASCADE;
+            case AMBIGUOUS_ID -> MissReason.CLEARED_AMBIGUOUS_ID;
+            case SHARED_BY_TENANTS -> MissReason.CLEARED_SHARED_BY_TENANTS;
+            case UNKNOWN_KEY -> MissReason.CLEARED_UNKNOWN_KEY;
+            case TOO_MANY_ROWS -> MissReason.CLEARED_TOO_MANY_ROWS;
+            case PLAIN_SQL -> MissReason.CLEARED_PLAIN_SQL;
+            case EVICTION -> MissReason.CLEARED_EVICTION;
+            case OUTAGE -> MissReason.CLEARED_OUTAGE;
+            case FEATURE_LEVEL -> MissReason.CLEARED_FEATURE_LEVEL;
+        };
+    }
 
     String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

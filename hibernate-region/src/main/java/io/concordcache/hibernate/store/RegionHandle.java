@@ -40,6 +40,9 @@ public interface RegionHandle {
     /** Lets this node cache loads again at once, after it has cleared the region or a role in it. */
     void afterClear();
 
+    /** Records that this node has cleared the roles with a key prefix, to explain their next misses. */
+    void recordClear(Bytes prefix, ClearCause cause);
+
     /** Counts a wait for the store that began at this {@link System#nanoTime} and ends now. */
     void recordWaitSince(long beganNanos);
 }

@@ -80,6 +80,7 @@ public final class RoleClearer {
     }
 
     public void count(RoleHandle role, ClearCause cause) {
+        role.region().recordClear(role.prefix(), cause);
         if (role.prefix().length() > 0) {
             RoleClears.of(store).record(role.region().cacheName(), role.name(), cause.label());
         }

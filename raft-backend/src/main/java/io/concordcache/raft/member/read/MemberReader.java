@@ -94,6 +94,12 @@ public final class MemberReader implements EntryReader {
     }
 
     @Override
+    public long clears(Bytes prefix) {
+        Source now = source(replica.stateMachine().state());
+        return now == null ? 0 : now.reader.clears(prefix);
+    }
+
+    @Override
     public boolean isAt(Bytes key, long revision, long expiresAtMillis, ReadLevel level) {
         RatisStateMachine from = replica.stateMachine();
         replica.checkReadable();
