@@ -127,3 +127,25 @@ tests:
         exp_samples:
           - {labels: '{alertname="ConcordSqlChangesBypass", instance="a"}', value: 1}
       - {expr: ALERTS, eval_time: 25m}
+
+  - name: wrong hits, in counters that rise or first appear at 1; one alert if a client and its member both count
+    interval: 1m
+    input_series:
+      - {series: 'concord_role_wrong_hits_total{instance="app", cache="c", role="Right"}', values: '0x50'}
+      - {series: 'concord_role_wrong_hits_total{instance="app", cache="c", role="Rises"}', values: '0x19 1x30'}
+      - {series: 'concord_role_wrong_hits_total{instance="app", cache="c", role="Appears"}', values: '_x20 1x30'}
+      - {series: 'concord_client_role_wrong_hits_total{instance="a", cache="c", role="ClientRises"}', values: '0x19 1x30'}
+      - {series: 'concord_client_role_wrong_hits_total{instance="a", cache="c", role="ClientAppears"}', values: '_x20 1x30'}
+      - {series: 'concord_role_wrong_hits_total{instance="app", cache="c", role="Both"}', values: '0x19 1x30'}
+      - {series: 'concord_client_role_wrong_hits_total{instance="a", cache="c", role="Both"}', values: '_x20 1x30'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m}
+      - expr: count by (alertname, role) (ALERTS{alertstate="firing"})
+        eval_time: 21m
+        exp_samples:
+          - {labels: '{alertname="ConcordWrongHits", role="Rises"}', value: 1}
+          - {labels: '{alertname="ConcordWrongHits", role="Appears"}', value: 1}
+          - {labels: '{alertname="ConcordWrongHits", role="ClientRises"}', value: 1}
+          - {labels: '{alertname="ConcordWrongHits", role="ClientAppears"}', value: 1}
+          - {labels: '{alertname="ConcordWrongHits", role="Both"}', value: 1}
+      - {expr: ALERTS, eval_time: 40m}

@@ -98,3 +98,17 @@ groups:
         annotations:
           summary: Reads at {{ $labels.instance }} bypass the second-level cache
           description: Polling for SQL changes is behind, or a trigger is missing, disabled or outdated. The application's log and health check give the reason.
+      # Applications export the first metric, and members the second for their clients. A counter may first appear above 0, which
+      # increase() does not see.
+      - alert: ConcordWrongHits
+        expr: |
+          max by (cache, role) (
+            increase(concord_role_wrong_hits_total[15m]) > 0
+            or (concord_role_wrong_hits_total > 0 unless concord_role_wrong_hits_total offset 15m)
+            or increase(concord_client_role_wrong_hits_total[15m]) > 0
+            or (concord_client_role_wrong_hits_total > 0 unless concord_client_role_wrong_hits_total offset 15m)
+          )
+        labels: {severity: critical}
+        annotations:
+          summary: Cached data of {{ $labels.role }} differed from the database
+          description: The entries found were evicted, but others may be stale. Look for a writer that bypasses the cache; the application's log names the attributes.

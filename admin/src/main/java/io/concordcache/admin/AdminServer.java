@@ -137,6 +137,7 @@ public final class AdminServer implements AutoCloseable {
         metrics = new MetricsRoutes(new ConcordMetrics(store));
         routes.addAll(StaticRoutes.routes());
         routes.addAll(new ClusterRoutes(store).routes());
+        routes.addAll(new UsageRoutes(store).routes());
         routes.addAll(new CacheRoutes(store).routes());
         routes.addAll(new EntryRoutes(store).routes());
         routes.addAll(new BulkRoutes(store).routes());

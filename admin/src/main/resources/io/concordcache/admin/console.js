@@ -3,6 +3,8 @@
 const EVERY_MS = 2000;
 const POINTS = 120;
 const MINUTES = Math.round(EVERY_MS * POINTS / 60_000);
+/** Clients report every two seconds, so the read rate is a mean over this many polls. */
+const RATE_POLLS = 5;
 const LOOK_MS = 15_000;
 /** Longer than it takes to add a member. */
 const CHANGE_MS = 130_000;
@@ -268,6 +270,8 @@ function memoryCell(memory) {
 }
 
 function memberRow(member) {
+  // A learner that does not respond keeps its role.
+  const isSilent = member.role === 'unreachable' || (member.role === 'replica' && member.lastIndex === null);
   const actions = element('td', null, 'actions');
   if (administers()) {
     if (member.role === 'follower') {
@@ -285,8 +289,9 @@ function memberRow(member) {
   }
   return row(
     element('td', member.id), element('td', member.address, 'wide'), element('td', member.role, 'role-' + member.role),
-    element('td', count(member.term < 0 ? null : member.term), 'number wide'), element('td', count(member.appliedIndex), 'number'),
-    element('td', count(member.lastIndex), 'number wide'), element('td', count(member.entries), 'number'), memoryCell(member.memory),
+    element('td', count(isSilent || member.term < 0 ? null : member.term), 'number wide'), element('td', count(member.appliedIndex), 'number'),
+    element('td', count(member.lastIndex), 'number wide'), element('td', count(isSilent ? null : member.entries), 'number'),
+    memoryCell(member.memory),
     element('td', member.problem || member.warning, 'problem'), actions);
 }
 
@@ -326,7 +331,8 @@ function showShards(view) {
 const hitRatio = (hits, misses) => hits + misses ? (100 * hits / (hits + misses)).toFixed(1) + ' %' : '–';
 
 const entriesOf = new Map();
-function cacheRow(cache) {
+/** @param reads undefined if no member has counted the cache yet */
+function cacheRow(cache, reads) {
   entriesOf.set(cache.name, cache.entries);
   const bounds = [];
   if (cache.maxEntries !== null) {
@@ -352,7 +358,7 @@ function cacheRow(cache) {
   return row(
     name, element('td', count(cache.entries), 'number'), element('td', bytes(cache.bytes), 'number'),
     element('td', bounds.join(', ') || '–', 'number wide'),
-    element('td', hitRatio(cache.hits, cache.misses), 'number'),
+    element('td', count(reads?.hits), 'number'), element('td', hitRatio(Number(reads?.hits), Number(reads?.misses)), 'number'),
     element('td', count(cache.puts), 'number wide'), element('td', count(cache.evictions), 'number wide'),
     element('td', count(cache.expirations), 'number wide'), actions);
 }
@@ -364,6 +370,35 @@ function regionRow(region) {
   const figures = [count(region.localHits), count(region.remoteHits), count(region.misses), hitRatio(hits, Number(region.misses)),
     count(region.waits), time(waited), hits ? time(waited / hits) : '–'];
   return row(element('td', region.cache.replace(/^hibernate:/, ''), 'name'), ...figures.map(figure => element('td', figure, 'number')));
+}
+
+const sum = values => values.reduce((all, value) => all + Number(value), 0);
+const missesOf = role => sum(Object.values(role.misses));
+
+function roleRow(role) {
+  const name = element('td', role.role, 'name');
+  const region = role.cache.replace(/^hibernate:/, '');
+  if (region !== role.role) {
+    name.append(element('small', 'in ' + region));
+  }
+  const reasons = element('td', missesOf(role) ? null : '0', 'reasons');
+  reasons.append(...Object.entries(role.misses).sort((a, b) => b[1] - a[1])
+    .map(([reason, misses]) => element('div', count(misses) + ' ' + reason)));
+  return row(
+    name, element('td', count(role.hits), 'number'), element('td', hitRatio(Number(role.hits), missesOf(role)), 'number'),
+    element('td', count(role.verifiedHits), 'number'),
+    element('td', count(role.verifiedHits || role.wrongHits ? role.wrongHits : null), role.wrongHits ? 'number wrong' : 'number'),
+    reasons, element('td', role.remedy, 'remedy'));
+}
+
+function showUsage(usage) {
+  const roles = usage.roles.filter(role => role.hits || role.wrongHits || missesOf(role))
+    .sort((a, b) => b.wrongHits - a.wrongHits || missesOf(b) - missesOf(a));
+  fill($('role-rows'), roles, roleRow);
+  $('roles').hidden = roles.length === 0;
+  const unknown = usage.members.filter(member => !member.caches).map(member => member.id);
+  banner($('partial'), unknown.length ? 'Reads and hits at ' + unknown.join(', ')
+    + ' are unknown and left out: no response, or an older release.' : '');
 }
 
 const mayWrite = new Set();
@@ -434,9 +469,27 @@ function quantile(before, now, name, q) {
   return null;
 }
 
+/** Returns the number of reads for each pair of a member and a cache. */
+function readCounters(usage) {
+  return new Map(usage.members.flatMap(member => (member.caches || []).map(each =>
+    [JSON.stringify([member.id, each.cache]), sum([each.hits, each.misses])])));
+}
+
+let intervals = [];
+/** Compares only counters that both polls have, so that a member that leaves, returns or restarts causes no spike. */
+function readRate(before, now, seconds) {
+  const reads = sum([...now].map(([key, value]) => Math.max(0, value - (before.get(key) ?? value))));
+  intervals = [...intervals, {reads, seconds}].slice(-RATE_POLLS);
+  return sum(intervals.map(each => each.reads)) / sum(intervals.map(each => each.seconds));
+}
+
 let last = null;
-function chart(text) {
-  const now = {at: performance.now(), samples: parseMetrics(text)};
+/** @param at when the figures were requested; a response that waits for a member is no newer for that */
+function chart(at, text, usage) {
+  if (last && at <= last.at) {
+    return;
+  }
+  const now = {at, samples: parseMetrics(text), reads: readCounters(usage)};
   const lag = total(now.samples, 'concord_raft_lag_seconds') * 1000;
   add('lag', [lag]);
   if (last) {
@@ -444,12 +497,12 @@ function chart(text) {
     const rate = (...names) => Math.max(0, names.reduce((sum, name) =>
       sum + total(now.samples, name) - total(last.samples, name), 0) / seconds);
     add('operations', [rate('concord_cache_puts_total', 'concord_cache_removals_total'),
-      rate('concord_cache_served_total')]);
+      readRate(last.reads, now.reads, seconds)]);
     add('latency', [quantile(last.samples, now.samples, 'concord_append_seconds', 0.5),
       quantile(last.samples, now.samples, 'concord_append_seconds', 0.95)]);
   }
   last = now;
-  draw('operations', ['writes', 'local reads']);
+  draw('operations', ['writes', 'reads']);
   draw('latency', ['p50', 'p95']);
   draw('lag', ['lag']);
 }
@@ -632,35 +685,69 @@ function condition(health, members, full) {
   return rest ? warning + ' ' + rest : warning;
 }
 
-async function look() {
+async function lookAtHealth() {
   const health = (await call('GET', '/health/ready')).content;
   const up = health.leaderUptimeMillis === null ? '' : ' for ' + duration(health.leaderUptimeMillis);
   pill(health.healthy, (health.healthy ? 'healthy' : 'not healthy') + ', '
     + (health.leader ? 'leader ' + health.leader + up : 'no leader'));
-  if (token() !== knownToken) {
-    await who();
-  }
-  const status = await ask('GET', '/v1/status');
+  return health;
+}
+
+/** Whether the last poll found that caches can be listed, which needs a quorum of the home shard. */
+let listsCaches = true;
+
+function showStatus(health, status) {
   $('cluster').textContent = status.cluster + (status.self ? ' at ' + status.self : '');
   document.title = 'Concord ' + status.cluster;
   fill($('member-rows'), status.members, memberRow);
   fill($('client-rows'), status.members, clientRow);
   fill($('region-rows'), status.regions, regionRow);
   $('regions').hidden = status.regions.length === 0;
-  const wrong = condition(health, status.members, status.memoryWarning);
   $('state').classList.toggle('warn', health.healthy);
-  banner($('state'), wrong);
-  chart(await ask('GET', '/metrics'));
+  banner($('state'), condition(health, status.members, status.memoryWarning));
   const isAddedShard = status.shard === 'added';
   $('added-shard').hidden = !isAddedShard;
   $('caches').hidden = isAddedShard;
   $('entries').hidden = isAddedShard;
-  if (health.quorum && !isAddedShard) {
+  listsCaches = health.quorum && !isAddedShard;
+}
+
+async function lookAtUsage() {
+  const at = performance.now();
+  const [metrics, usage] = await Promise.all([ask('GET', '/metrics'), ask('GET', '/v1/usage')]);
+  chart(at, metrics, usage);
+  showUsage(usage);
+  return usage;
+}
+
+async function lookAtCaches(usage) {
+  const reads = new Map((await usage).caches.map(each => [each.cache, each]));
+  const caches = (await ask('GET', '/v1/caches')).caches;
+  fill($('cache-rows'), caches, cache => cacheRow(cache, reads.get(cache.name)));
+  cacheNames(caches);
+  $('no-caches').hidden = caches.length > 0;
+}
+
+/** Marks a promise whose failure matters only if it is awaited later. */
+function started(promise) {
+  promise.catch(() => {});
+  return promise;
+}
+
+/** The health and the status wait a second for a member that hangs, so the other parts do not wait for them. */
+async function look() {
+  const checked = started(lookAtHealth());
+  if (token() !== knownToken) {
+    await who();
+  }
+  const usage = started(lookAtUsage());
+  const caches = listsCaches ? started(lookAtCaches(usage)) : null;
+  const [health, status] = await Promise.all([checked, ask('GET', '/v1/status')]);
+  showStatus(health, status);
+  await usage;
+  if (listsCaches) {
     showShards(status.shard === 'home' ? await ask('GET', '/v1/shards') : null);
-    const caches = (await ask('GET', '/v1/caches')).caches;
-    fill($('cache-rows'), caches, cacheRow);
-    cacheNames(caches);
-    $('no-caches').hidden = caches.length > 0;
+    await (caches ?? lookAtCaches(usage));
   }
 }
 
@@ -689,10 +776,11 @@ async function refresh() {
 }
 
 async function loop() {
+  const began = performance.now();
   if (!document.hidden) {
     await refresh();
   }
-  setTimeout(loop, EVERY_MS);
+  setTimeout(loop, Math.max(EVERY_MS / 4, began + EVERY_MS - performance.now()));
 }
 
 loop();

@@ -6,11 +6,16 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Topology;
+import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RoleClears;
+import io.concordcache.raft.store.RoleUse;
+import io.concordcache.raft.store.RoleUses;
 import io.concordcache.raft.store.SqlChangeStatus;
 import io.concordcache.raft.store.StoreObserver;
 import java.nio.file.Files;
@@ -57,6 +62,7 @@ class MonitoringIT {
                 port.store().used("orders", use, 1_000_000);
             }
             RoleClears.of(port.store()).record("hibernate:Item", "Item", "bulk");
+            useRole(port);
             var unused = port.store().sqlChanges().add(() -> new SqlChangeStatus(1500, 7, 1, "no trigger"));
             ready = await().until(
                             () -> port.get("/health/ready"), got -> got.body().contains("SQL changes: no trigger"));
@@ -71,6 +77,16 @@ class MonitoringIT {
                     .map(line -> line.split("[{ ]", 2)[0])
                     .collect(Collectors.toCollection(TreeSet::new));
         }
+    }
+
+    private static void useRole(AdminPortFixture port) {
+        List<RoleUse> roles = List.of(new RoleUse("hibernate:Item", "Item", 1, Map.of("absent", 1L), 1, 1));
+        RoleUses.of(port.store()).add(() -> roles).close();
+        Member member = port.store().admin().status().members().get(0).member();
+        try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", List.of(member)))) {
+            RoleUses.of(client).add(() -> roles).close();
+        }
+        await().until(() -> port.get("/metrics").body().contains("concord_client_role_hits_total"));
     }
 
     @AfterAll

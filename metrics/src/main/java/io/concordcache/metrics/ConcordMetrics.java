@@ -4,8 +4,10 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.EngineMetric;
 import io.concordcache.raft.store.EventGaps;
+import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.RoleClears;
+import io.concordcache.raft.store.RoleUses;
 import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.SqlChangeSources;
 import io.concordcache.raft.store.StoreMetrics;
@@ -83,7 +85,11 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             .toArray(Duration[]::new);
 
     private record Sample(
-            StoreMetrics metrics, Map<String, CacheMetrics> caches, Map<EngineKey, Double> engine, long nanos) {}
+            StoreMetrics metrics,
+            Map<String, CacheMetrics> caches,
+            Map<EngineKey, Double> engine,
+            Map<RoleSeries, Long> roles,
+            long nanos) {}
 
     /** Identifies one Ratis metric. */
     private record EngineKey(
@@ -132,7 +138,12 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         store.engineMetrics()
                 .forEach(each -> engine.put(
                         new EngineKey(each.registry(), each.name(), each.kind(), each.quantile()), each.value()));
-        Sample now = new Sample(metrics, caches, engine, System.nanoTime());
+        Map<RoleSeries, Long> roles = RoleSeries.sample(
+                RoleUses.of(store).now(),
+                metrics.member() != null && store.admin() instanceof MemberUsage.Source member
+                        ? member.clientRoles()
+                        : List.of());
+        Sample now = new Sample(metrics, caches, engine, roles, System.nanoTime());
         last = now;
         return now;
     }
@@ -169,6 +180,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         private final Map<String, List<Meter>> partitionMeters = new HashMap<>();
         private final Map<ShardMetrics.Kind, List<Meter>> shardMeters = new EnumMap<>(ShardMetrics.Kind.class);
         private final Map<EngineKey, List<Meter>> engineMeters = new HashMap<>();
+        private final Map<RoleSeries, List<Meter>> roleMeters = new HashMap<>();
         private final Map<SqlChangeSources, List<Meter>> sqlChangeMeters = new HashMap<>();
         private final Map<String, Map<StoreObserver.Use, Timer>> calls = new ConcurrentHashMap<>();
         private final CacheStore.Subscription observing;
@@ -449,6 +461,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             syncMeters(
                     cacheMeters, now.caches.keySet(), name -> bindCache(Objects.requireNonNull(now.caches.get(name))));
             syncMeters(engineMeters, now.engine.keySet(), this::bindEngine);
+            syncMeters(roleMeters, now.roles.keySet(), this::bindRole);
             ShardMetrics sharding = now.metrics.sharding();
             syncMeters(partitionMeters, sharding.partitions().keySet(), this::bindPartition);
             syncMeters(
@@ -460,6 +473,13 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                     sqlChangeMeters,
                     changes.status() == null ? Set.of() : Set.of(changes),
                     sources -> new SqlChangeMeters(sources, tags).register(registry));
+        }
+
+        private List<Meter> bindRole(RoleSeries series) {
+            return List.of(counter(series.name(), series.description(), tags.and(series.tags()), () -> {
+                Long count = sample().roles.get(series);
+                return count == null ? Double.NaN : count.doubleValue();
+            }));
         }
 
         private List<Meter> bindHomeShard() {
@@ -629,6 +649,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             shardMeters.values().forEach(meters -> meters.forEach(registry::remove));
             sqlChangeMeters.values().forEach(meters -> meters.forEach(registry::remove));
             engineMeters.values().forEach(meters -> meters.forEach(registry::remove));
+            roleMeters.values().forEach(meters -> meters.forEach(registry::remove));
             calls.values().forEach(timers -> timers.values().forEach(registry::remove));
         }
     }

@@ -29,6 +29,8 @@ import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RegionUse;
+import io.concordcache.raft.store.RoleUse;
+import io.concordcache.raft.store.RoleUses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -198,10 +200,11 @@ abstract class ConsoleFixture {
     }
 
     /** Returns once a client has reported this use of a region to the second member. */
-    void useRegion(String region, RegionUse use) {
+    void useRegion(String region, RegionUse use, RoleUse... roles) {
         String name = CacheDefinition.nameOfRegion(region);
         assertThat(cache(name, 40)).isPositive();
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", List.of(members.get(1))))) {
+            RoleUses.of(client).add(() -> List.of(roles)).close();
             var unused = client.countUse(name, () -> new CacheUse(use));
             page.waitForCondition(() -> cluster.store("a").admin().status().members().stream()
                     .anyMatch(member -> use.equals(member.regions().get(name))));

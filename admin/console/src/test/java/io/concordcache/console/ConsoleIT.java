@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import io.concordcache.admin.AdminServer;
 import io.concordcache.admin.AdminSettings;
 import io.concordcache.admin.EntryText;
 import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClientSettings;
@@ -18,10 +20,15 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RegionUse;
+import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -101,6 +108,63 @@ class ConsoleIT extends ConsoleFixture {
         within(page.locator("#regions")).isVisible();
         within(row("region-rows", "shop.Product").locator("td"))
                 .hasText(new String[] {"shop.Product", "1,400", "100", "500", "75.0 %", "120", "150 ms", "0.100 ms"});
+    }
+
+    @Test
+    void showsNearCacheHitsOfAnotherMembersClient() {
+        long id = cache("nearby", 1);
+        signIn("look-token");
+        Bytes key = EntryText.key(EntryText.KeyType.STRING, "nearby-0");
+        LongAdder reads = new LongAdder();
+        try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", List.of(members.get(1))));
+                EntryReader reader = client.reader(id, new NearBounds(10, Duration.ofSeconds(1)))) {
+            page.waitForCondition(() -> {
+                var unused = reader.get(key, ReadLevel.LINEARIZABLE);
+                reads.increment();
+                return reader.copyHits() > 0
+                        && page.locator("#operations-legend").textContent().matches(".*reads [1-9].*");
+            });
+        }
+        within(cell(row("cache-rows", "nearby"), "Hits")).hasText(String.format(Locale.ENGLISH, "%,d", reads.sum()));
+        within(cell(row("cache-rows", "nearby"), "Hit ratio")).hasText("100.0 %");
+    }
+
+    @Test
+    void showsRolesAsText() {
+        RoleUse role = new RoleUse("hibernate:stock", "<b>Stock</b>", 30, Map.of("absent", 3L, "locked", 7L), 5, 2);
+        useRegion("stock", new RegionUse(30, 0, 10, 0, 0), role);
+        signIn("look-token");
+        within(row("role-rows", "Stock").locator("td")).hasText(new String[] {
+            "<b>Stock</b>in stock", "30", "75.0 %", "5", "2", "7 locked3 absent", role.remedy().orElseThrow()
+        });
+    }
+
+    @Test
+    void aMemberThatReturnsOrRestartsCausesNoSpike() {
+        String counted = "[{\"cache\":\"orders\",\"hits\":%d,\"misses\":0}]";
+        List<String> polls = List.of(counted.formatted(9000), "null", counted.formatted(9900), counted.formatted(5));
+        AtomicInteger next = new AtomicInteger();
+        page.route("**/v1/usage", route -> route.fulfill(new Route.FulfillOptions()
+                .setContentType("application/json")
+                .setBody("{\"caches\":[],\"roles\":[],\"members\":[{\"id\":\"b\",\"caches\":"
+                        + polls.get(Math.min(next.getAndIncrement(), polls.size() - 1)) + "}]}")));
+        signIn("look-token");
+        within(page.locator("#operations polyline").nth(1))
+                .hasAttribute("points", Pattern.compile("^[\\d.]+,([\\d.]+)( [\\d.]+,\\1){2,}$"));
+        within(page.locator("#operations-legend .two")).hasText("reads 0");
+    }
+
+    @Test
+    void theCachesDoNotWaitForTheStatus() {
+        assertThat(cache("prompt", 1)).isPositive();
+        page.route("**/v1/status", unanswered -> {});
+        signIn("look-token");
+        within(row("cache-rows", "prompt")).isVisible();
+        within(page.locator("#member-rows tr")).hasCount(0);
+    }
+
+    private static Locator cell(Locator row, String head) {
+        return row.locator("td[data-label='" + head + "']");
     }
 
     @Test
@@ -246,6 +310,9 @@ class ConsoleIT extends ConsoleFixture {
             own.stop("c");
             within(state).hasText("Member c does not respond; the others still serve reads and writes.");
             within(row("member-rows", all.get(2).address())).containsText("unreachable");
+            within(cell(row("member-rows", all.get(2).address()), "Entries")).hasText("–");
+            within(cell(row("member-rows", all.get(2).address()), "Term")).hasText("–");
+            within(page.locator("#partial")).containsText("Reads and hits at c are unknown");
             within(page.locator("#client-rows td[data-label='Cached keys']").nth(2))
                     .hasText("–");
             within(page.locator("#health")).hasText(Pattern.compile("healthy, leader [ab].*"));

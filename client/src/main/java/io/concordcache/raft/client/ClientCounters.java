@@ -1,7 +1,10 @@
 package io.concordcache.raft.client;
 
+import io.concordcache.raft.store.ReadCounts;
 import io.concordcache.raft.wire.Request;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -11,10 +14,11 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counts a client's reads and requests since it connected. Internal. Thread-safe. */
 public final class ClientCounters {
-    /** The hit counters of the open readers. Guarded by this, like the next field. */
-    private final Set<LongAdder> hitCounters = new HashSet<>();
+    /** The hit counters of the open readers. Guarded by this, like the next two fields. */
+    private final Set<NearReadCounter> hitCounters = new HashSet<>();
 
     private long hitsOfClosedReaders;
+    private final Map<Long, ReadCounts> unreported = new LinkedHashMap<>();
 
     /** Keys for which a read waited for a member. */
     private final LongAdder remoteReads = new LongAdder();
@@ -47,15 +51,34 @@ public final class ClientCounters {
         }
     }
 
-    synchronized LongAdder openHitCounter() {
-        LongAdder hits = new LongAdder();
+    synchronized NearReadCounter openHitCounter(long cacheId) {
+        NearReadCounter hits = new NearReadCounter(cacheId);
         hitCounters.add(hits);
         return hits;
     }
 
-    synchronized void closeHitCounter(LongAdder hits) {
+    synchronized void closeHitCounter(NearReadCounter hits) {
         hitCounters.remove(hits);
-        hitsOfClosedReaders += hits.sum();
+        hitsOfClosedReaders += hits.total();
+        collect(hits);
+    }
+
+    /** Returns the near caches' reads since the last call, by cache id. Those that do not fit into one report wait for a later call. */
+    synchronized Map<Long, ReadCounts> takeNearReads() {
+        hitCounters.forEach(this::collect);
+        Map<Long, ReadCounts> taken = new HashMap<>();
+        unreported.entrySet().stream()
+                .limit(Request.UsageReport.MAX_ITEMS)
+                .forEach(each -> taken.put(each.getKey(), each.getValue()));
+        unreported.keySet().removeAll(taken.keySet());
+        return taken;
+    }
+
+    private void collect(NearReadCounter counter) {
+        ReadCounts added = counter.take();
+        if (!added.equals(ReadCounts.NONE)) {
+            unreported.merge(counter.cacheId, added, ReadCounts::plus);
+        }
     }
 
     /** Returns the number of requests by the simple name of their type, without streams and background probes. */
@@ -68,7 +91,7 @@ public final class ClientCounters {
     /** Returns the number of keys that near caches have served. */
     public synchronized long localHits() {
         return hitsOfClosedReaders
-                + hitCounters.stream().mapToLong(LongAdder::sum).sum();
+                + hitCounters.stream().mapToLong(NearReadCounter::total).sum();
     }
 
     public long remoteReads() {

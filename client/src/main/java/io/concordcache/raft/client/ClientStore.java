@@ -41,6 +41,7 @@ import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RemoteGroup;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.RoleUses;
 import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.SqlChangeSources;
@@ -82,6 +83,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
 
     private static final long CACHES_PROBE_MILLIS = 500;
     private static final int IDLE_REFRESH_INTERVALS = 4;
+    private static final long LAST_REPORT_MILLIS = 100;
 
     private final ClientSettings settings;
     private final @Nullable Tls tls;
@@ -114,6 +116,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     private final SqlChangeSources sqlChanges = new SqlChangeSources();
     private final RegionReporter regionReporter = new RegionReporter();
     private final ClientCounters counters = new ClientCounters();
+    private final UsageReporter usageReporter = new UsageReporter(counters, RoleUses.of(this)::now);
 
     /** Includes the counters of this client's shards, also of removed ones, so that the totals never decrease. */
     private final List<ClientCounters> allCounters = new CopyOnWriteArrayList<>(List.of(counters));
@@ -327,8 +330,43 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     private void refreshMembers() {
         long idle = counters.idleIntervals.incrementAndGet();
         if (idle < IDLE_REFRESH_INTERVALS || idle % IDLE_REFRESH_INTERVALS == 0 || servers.needsForwarding()) {
-            servers.refreshAsync(regionReporter.nextProbe(uses.now()));
+            var unused = servers.refreshAsync(nextProbe()).thenAcceptAsync(this::reportUsage, scheduler);
         }
+    }
+
+    private Request nextProbe() {
+        synchronized (regionReporter) {
+            return regionReporter.nextProbe(uses.now());
+        }
+    }
+
+    /** Reports to a member that has just responded, so that counts outlast an outage. */
+    private void reportUsage(Member responding) {
+        var unused = sendReports(responding, usageReporter.nextReports());
+    }
+
+    /** Keeps the counts of a short job, and waits only briefly for that. */
+    private void reportBeforeClosing() {
+        List<Request> reports = new ArrayList<>(usageReporter.nextReports());
+        if (nextProbe() instanceof Request.ReportingProbe regions) {
+            reports.add(regions);
+        }
+        if (reports.isEmpty() || servers.isInOutage()) {
+            return;
+        }
+        try {
+            sendReports(servers.current(), reports).get(LAST_REPORT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException | StoreException e) {
+            // only statistics are lost
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private CompletableFuture<Void> sendReports(Member member, List<Request> reports) {
+        return CompletableFuture.allOf(reports.stream()
+                .map(report -> channels.callWhenConnected(member, report, ServerPool.REFRESH_INTERVAL))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     private CompletableFuture<Applied> append(LogEntry entry) {
@@ -763,6 +801,7 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
             return;
         }
         log.stopped();
+        reportBeforeClosing();
         breaker.close();
         commit.close();
         lockCommit.close();

@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +44,7 @@ final class NearCacheReader implements EntryReader {
     private final Duration preparationTimeout;
 
     private final ClientCounters counters;
-    private final LongAdder hits;
+    private final NearReadCounter served;
     private final HitReporter.Recorder recorder;
     private @Nullable ChangeFeed feed;
     private volatile boolean subscribed;
@@ -71,7 +70,7 @@ final class NearCacheReader implements EntryReader {
     NearCacheReader(long cacheId, NearBounds bounds, Context context) {
         this.joined = context.joined;
         this.counters = context.counters;
-        this.hits = counters.openHitCounter();
+        this.served = counters.openHitCounter(cacheId);
         this.preparationTimeout = context.operationTimeout.dividedBy(5);
         this.registry = context.registry;
         this.leased = registry == null ? null : registry.open(cacheId, bounds.maxEntries());
@@ -204,8 +203,10 @@ final class NearCacheReader implements EntryReader {
 
     /** Counts a hit, and returns its entry. */
     private @Nullable Entry hit(Bytes key, @Nullable Entry entry) {
-        hits.increment();
-        if (entry != null) {
+        if (entry == null) {
+            served.misses.increment();
+        } else {
+            served.hits.increment();
             recorder.leasedHit(key);
         }
         return entry;
@@ -278,7 +279,7 @@ final class NearCacheReader implements EntryReader {
         if (copy != null
                 && (copy.expiresAtMillis() == Expiry.NEVER
                         || !copy.isExpiredAt(reads.clock().estimate()))) {
-            hits.increment();
+            served.hits.increment();
             recorder.hit(key);
             return copy;
         }
@@ -326,7 +327,7 @@ final class NearCacheReader implements EntryReader {
 
     @Override
     public long copyHits() {
-        return hits.sum();
+        return served.total();
     }
 
     @Override
@@ -341,7 +342,7 @@ final class NearCacheReader implements EntryReader {
         }
         copies.close();
         recorder.close();
-        counters.closeHitCounter(hits);
+        counters.closeHitCounter(served);
         if (registry != null) {
             registry.close(cacheId);
         }

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * Adds the use of a client's Hibernate regions to its periodic probe, which it sends with or without a lease. A lost report is not
- * repeated. Confined to the client's timer thread.
+ * repeated. Not thread-safe.
  */
 final class RegionReporter {
     private Map<String, CacheUse> reported = Map.of();

@@ -220,10 +220,12 @@ final class ServerPool {
     /**
      * Refreshes the member list in the background. With dynamic membership, the client would be stranded once all
      * members that it knows have left.
+     *
+     * @return the probed member, once it has responded
      */
-    void refreshAsync(Request probe) {
+    CompletableFuture<Member> refreshAsync(Request probe) {
         Member asked = current();
-        var unused = send(asked, probe).whenComplete((answer, failure) -> {
+        CompletableFuture<Response> answered = send(asked, probe).whenComplete((answer, failure) -> {
             if (failure != null) {
                 probeAll();
             } else if (indirect && answer instanceof Response.ProbeResult here) {
@@ -234,8 +236,9 @@ final class ServerPool {
         if (indirect) {
             probeAdvertised();
         } else if (leading != null && isUnreachable(leading)) {
-            var unusedToo = trackProbe(leading, channels.call(leading, new Request.Probe(null), PROBE_TIMEOUT));
+            var unused = trackProbe(leading, channels.call(leading, new Request.Probe(null), PROBE_TIMEOUT));
         }
+        return answered.thenApply(answer -> asked);
     }
 
     /** A load balancer keeps a connection to a partitioned member; a new connection may reach another member. */

@@ -6,8 +6,10 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Needs;
 import io.concordcache.raft.core.Role;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.ReadCounts;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RegionUse;
+import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.ShardChange;
 import java.util.Collections;
 import java.util.List;
@@ -532,6 +534,36 @@ public sealed interface Request {
         public void needs(Needs needs) {
             needs.anyRole();
             regions.keySet().forEach(cache -> needs.role(Role.READ, cache));
+        }
+    }
+
+    /**
+     * A client's counts since its last report.
+     *
+     * @param nearReads the reads that its near caches served, by cache id
+     */
+    record UsageReport(Map<Long, ReadCounts> nearReads, List<RoleUse> roles) implements Request {
+        /** The maximum number of caches, and of roles, in one report. */
+        public static final int MAX_ITEMS = 1024;
+
+        public UsageReport {
+            nearReads = Map.copyOf(nearReads);
+            roles = List.copyOf(roles);
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+            nearReads.keySet().forEach(cacheId -> needs.role(Role.READ, cacheId));
+            roles.forEach(use -> needs.role(Role.READ, use.cacheName()));
+        }
+    }
+
+    /** Requests a member's {@link Response.Usage}. */
+    record Usage() implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.membership();
         }
     }
 

@@ -88,7 +88,9 @@ public final class RequestCodec {
         WATCH_HISTORY,
         RESUME,
         WATCH,
-        READ_CHANGES
+        READ_CHANGES,
+        USAGE_REPORT,
+        USAGE
     }
 
     private RequestCodec() {}
@@ -190,6 +192,11 @@ public final class RequestCodec {
         } else if (request instanceof Request.ReportingProbe probe) {
             EnumCodec.write(out, RequestTag.REPORTING_PROBE);
             ActivityCodec.writeRegions(out, probe.regions());
+        } else if (request instanceof Request.UsageReport report) {
+            EnumCodec.write(out, RequestTag.USAGE_REPORT);
+            UsageCodec.writeReport(out, report);
+        } else if (request instanceof Request.Usage) {
+            EnumCodec.write(out, RequestTag.USAGE);
         } else if (request instanceof Request.Activity) {
             EnumCodec.write(out, RequestTag.ACTIVITY);
         } else if (request instanceof Request.Status status && status.wantsActivity()) {
@@ -372,6 +379,8 @@ public final class RequestCodec {
             case STATUS_WITH_CLIENTS -> new Request.Status(true);
             case STATUS_WITH_ACTIVITY -> new Request.Status(true, true);
             case REPORTING_PROBE -> new Request.ReportingProbe(ActivityCodec.readRegions(in));
+            case USAGE_REPORT -> UsageCodec.readReport(in);
+            case USAGE -> new Request.Usage();
             case ACTIVITY -> new Request.Activity();
             case ADD_MEMBER -> new Request.AddMember(readMember(in));
             case REMOVE_MEMBER -> new Request.RemoveMember(in.readString());

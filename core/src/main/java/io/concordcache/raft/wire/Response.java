@@ -14,6 +14,7 @@ import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.StoreMetrics.ClientActivity;
@@ -364,6 +365,9 @@ public sealed interface Response {
             regions = Map.copyOf(regions);
         }
     }
+
+    /** The reads of the responding member's process and clients. */
+    record Usage(MemberUsage usage) implements Response {}
 
     /** The definition that the responding member's settings give a cache. */
     record ServerDefinition(CacheDefinition definition) implements Response {}

@@ -81,7 +81,8 @@ public final class ResponseCodec {
         FRAGMENT,
         HISTORY,
         CHANGE_PAGE,
-        WATCHED
+        WATCHED,
+        USAGE
     }
 
     private ResponseCodec() {}
@@ -250,6 +251,9 @@ public final class ResponseCodec {
                     out,
                     status.status().members(),
                     tells ? ResponseCodec::writeStatusWithClients : ResponseCodec::writeStatus);
+        } else if (response instanceof Response.Usage usage) {
+            EnumCodec.write(out, ResponseTag.USAGE);
+            UsageCodec.writeUsage(out, usage.usage());
         } else if (response instanceof Response.Activity activity) {
             EnumCodec.write(out, ResponseTag.ACTIVITY);
             ActivityCodec.write(out, activity);
@@ -384,6 +388,7 @@ public final class ResponseCodec {
                     ResponseTag next = EnumCodec.read(in, ResponseTag.values(), "response");
                     return next == ResponseTag.STATUS_WITH_MEMORY ? readClusterWithMemory(in) : readCluster(in, next);
                 });
+            case USAGE -> new Response.Usage(UsageCodec.readUsage(in));
             case ACTIVITY -> ActivityCodec.read(in);
             case MEMORY ->
                 new Response.Memory(

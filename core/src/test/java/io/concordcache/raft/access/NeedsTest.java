@@ -20,8 +20,10 @@ import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.WriteCheck;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.ReadCounts;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RegionUse;
+import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.wire.ChangeCursor;
 import io.concordcache.raft.wire.ClusterId;
@@ -176,6 +178,10 @@ class NeedsTest {
         all.put(new Request.Forward(new LogEntry(0, new ClientId(1, 1), 1, 0, List.of(PUT))), List.of("WRITE 7"));
         all.put(new Request.Memory(), List.of("any"));
         all.put(new Request.ReportingProbe(Map.of("orders", RegionUse.NONE)), List.of("any", "READ orders"));
+        all.put(new Request.Usage(), List.of("member"));
+        all.put(
+                new Request.UsageReport(Map.of(7L, ReadCounts.NONE), List.of(new RoleUse("r", "R", 1, Map.of(), 0, 0))),
+                List.of("any", "READ 7", "READ r"));
         all.put(new Request.Activity(), List.of("any"));
         all.put(new Request.ServerDefinition("c"), List.of("any"));
         all.put(new Request.RaiseLevel(2), List.of("cluster"));
@@ -235,7 +241,7 @@ class NeedsTest {
                 .filter(request -> GrantsTest.refusal(grants, GrantsTest.certified("boss"), request) != null)
                 .toList();
         assertThat(closed)
-                .hasSize(6)
+                .hasSize(7)
                 .anyMatch(request -> request instanceof Request.Position)
                 .anyMatch(request -> request instanceof Request.Fetch)
                 .anyMatch(request -> request instanceof Request.Append append

@@ -19,15 +19,19 @@ import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.MemoryUse;
+import io.concordcache.raft.store.ReadCounts;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RegionUse;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.StoreMetrics.ClientActivity;
 import io.concordcache.raft.store.StoreMetrics.LeasedClients;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -87,6 +91,8 @@ class RpcCodecTest {
                 new Request.Status(true),
                 new Request.Status(true, true),
                 new Request.Activity(),
+                new Request.Usage(),
+                new Request.UsageReport(Map.of(7L, new ReadCounts(1, 2)), List.of(new RoleUse("r", "R", 1, Map.of("absent", 2L), 4, 3))),
                 new Request.ReportingProbe(Map.of("r", new RegionUse(1, 2, 3, 4, 5))),
                 new Request.AddMember(N),
                 new Request.RemoveMember("m"),
@@ -136,6 +142,7 @@ class RpcCodecTest {
                         new ChangeCursor(new ClusterId(1, 2), 3, 4, 5),
                         6),
                 new Response.Watched(List.of(7L)),
+                new Response.Usage(new MemberUsage(Map.of("r", new ReadCounts(1, 2)), List.of(new RoleUse("r", "R", 1, Map.of("absent", 2L), 4, 3)))),
                 new Response.Failed(Response.Failed.Kind.REJECTED, "NO_SUCH_CACHE", "none"),
                 new Response.ProbeResult(STATUS, 1, 2, true, -1, List.of(M), "m", List.of(N)),
                 new Response.ProbeResult(WITH_CLIENTS, 1, 2, true, -1, List.of(M), "m", List.of(N)),
@@ -285,6 +292,15 @@ class RpcCodecTest {
             ByteBuffer cut = ByteBuffer.wrap(Arrays.copyOf(whole, length));
             assertThatThrownBy(() -> RequestCodec.decode(cut)).isInstanceOf(CorruptDataException.class);
         }
+    }
+
+    @Test
+    void anOversizedUsageReportIsRefused() {
+        List<RoleUse> roles =
+                Collections.nCopies(Request.UsageReport.MAX_ITEMS + 1, new RoleUse("r", "R", 1, Map.of(), 0, 0));
+        ByteBuffer bytes = RequestCodec.encode("cluster", new Request.UsageReport(Map.of(), roles));
+
+        assertThatThrownBy(() -> RequestCodec.decode(bytes)).isInstanceOf(CorruptDataException.class);
     }
 
     @Test

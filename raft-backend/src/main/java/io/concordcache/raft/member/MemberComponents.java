@@ -333,6 +333,8 @@ final class MemberComponents {
                         new ShardChangeHandler(() -> registrations.shardAdmin().get(), authorizer),
                         new RegionReportHandler(replica, meters, peerHandler),
                         (request, caller) -> request instanceof Request.Activity ? statusReporter.activity() : null,
+                        (request, caller) ->
+                                request instanceof Request.Usage ? new Response.Usage(statusReporter.usage()) : null,
                         new ReadHandler(replica, consistency, reads, meters, evictor, leases),
                         (request, caller) -> watches.handle(request),
                         new RelayHandler(replica, settings.security().limits()),

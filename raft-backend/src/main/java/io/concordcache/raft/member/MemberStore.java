@@ -33,6 +33,7 @@ import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.RoleUses;
 import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.SqlChangeSources;
 import io.concordcache.raft.store.StartException;
@@ -77,7 +78,8 @@ public final class MemberStore implements CacheStore {
                         : new CircuitBreaker(null, settings.operationTimeout(), this::probe),
                 memory,
                 errors,
-                serverDefinitions);
+                serverDefinitions,
+                RoleUses.of(this)::now);
         try {
             this.supervisor = new MemberSupervisor(settings, registrations);
         } catch (RuntimeException | Error e) {
@@ -330,7 +332,7 @@ public final class MemberStore implements CacheStore {
     @Override
     public ClusterAdmin admin() {
         MemberAdmin ofCluster = latest().admin;
-        return ofCluster == null ? new SingleNodeAdmin(this, latest().levels) : ofCluster;
+        return ofCluster == null ? new SingleNodeAdmin(this, latest().levels, latest().statusReporter) : ofCluster;
     }
 
     @Override

@@ -56,7 +56,7 @@ class MemberCloseIT {
 
     static StoreRegistrations registrations() {
         return new StoreRegistrations(
-                CircuitBreaker.disabled(), MemoryBudget.unshared(), new FatalErrors(), CacheDefinition::named);
+                CircuitBreaker.disabled(), MemoryBudget.unshared(), new FatalErrors(), CacheDefinition::named, List::of);
     }
 
     /** The caller shuts down the scheduler, and the closing thread the snapshot writer. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects the members' client activity and use of regions, and the leader's slow followers, for one status. */
 final class ActivityCollector {
 
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
 
     private final Map<String, CompletableFuture<Response>> responses = new HashMap<>();
 

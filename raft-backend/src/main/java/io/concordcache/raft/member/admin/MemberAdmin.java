@@ -19,10 +19,12 @@ import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Request;
@@ -42,7 +44,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Administers the cluster from this member, for local and remote callers. Thread-safe. */
-public final class MemberAdmin implements ClusterAdmin {
+public final class MemberAdmin implements ClusterAdmin, MemberUsage.Source {
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(75);
@@ -62,6 +64,7 @@ public final class MemberAdmin implements ClusterAdmin {
     private final FeatureLevelUpgrader levels;
     private final PeerDataLimits budgets;
     private final MemberStatusReporter reporter;
+    private final UsageCollector usage;
 
     private record Addition(Member member, CompletableFuture<?> done) {}
 
@@ -91,6 +94,8 @@ public final class MemberAdmin implements ClusterAdmin {
         this.channels = channels;
         this.snapshots = snapshots;
         this.recovery = new QuorumRecovery(supervisor, monitor, channels);
+        this.usage = new UsageCollector(
+                member -> channels.call(member, new Request.Usage(), ActivityCollector.CALL_TIMEOUT));
     }
 
     @Override
@@ -136,6 +141,17 @@ public final class MemberAdmin implements ClusterAdmin {
                 : answers;
         return activity.addTo(new ClusterStatus(
                 settings.clusterName(), leader, term, members, own.clusterId().text(), levels.level()));
+    }
+
+    @Override
+    public Map<String, @Nullable MemberUsage> usage() {
+        List<Member> all = monitor.probeResponse(null).all();
+        return usage.collect(cluster.self(), reporter.usage(), all.isEmpty() ? cluster.members() : all);
+    }
+
+    @Override
+    public List<RoleUse> clientRoles() {
+        return reporter.clientRoles();
     }
 
     /** Keeps callers from advising an upgrade while this member's feature level is provisional. */

@@ -15,10 +15,13 @@ import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemberUsage;
+import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreMetrics.ClientActivity;
 import io.concordcache.raft.wire.Response;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -147,6 +150,17 @@ public final class MemberStatusReporter {
                 clientActivity(),
                 machine.followers().slowFollowers(),
                 MemberMeters.regions(meters.caches(machine.state())));
+    }
+
+    /** Returns the reads of this process and of this member's clients. */
+    public MemberUsage usage() {
+        List<RoleUse> roles = new ArrayList<>(registrations.roles().get());
+        roles.addAll(clientRoles());
+        return new MemberUsage(meters.reads(replica.state()), roles);
+    }
+
+    List<RoleUse> clientRoles() {
+        return meters.clientRoles(replica.state());
     }
 
     public ClientActivity clientActivity() {

@@ -7,11 +7,15 @@ import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemberUsage;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreMetrics.MemberMetrics;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +23,13 @@ import org.jspecify.annotations.Nullable;
  * Presents a single node as a cluster of one. Reports status and raises the feature level, but rejects cluster
  * operations.
  */
-public final class SingleNodeAdmin implements ClusterAdmin {
+public final class SingleNodeAdmin implements ClusterAdmin, MemberUsage.Source {
     private final CacheStore store;
     private final FeatureLevelUpgrader levels;
+    private final MemberStatusReporter reporter;
 
-    public SingleNodeAdmin(CacheStore store, FeatureLevelUpgrader levels) {
+    public SingleNodeAdmin(CacheStore store, FeatureLevelUpgrader levels, MemberStatusReporter reporter) {
+        this.reporter = reporter;
         this.levels = levels;
         this.store = store;
     }
@@ -55,6 +61,18 @@ public final class SingleNodeAdmin implements ClusterAdmin {
                 null,
                 MemberMeters.regions(metrics.caches()));
         return new ClusterStatus(member.cluster(), member.leader(), member.term(), List.of(own), null, levels.level());
+    }
+
+    @Override
+    public Map<String, @Nullable MemberUsage> usage() {
+        Map<String, @Nullable MemberUsage> usage = new HashMap<>();
+        usage.put(Objects.requireNonNull(store.metrics().member()).id(), reporter.usage());
+        return usage;
+    }
+
+    @Override
+    public List<RoleUse> clientRoles() {
+        return List.of();
     }
 
     @Override

@@ -10,7 +10,9 @@ import io.concordcache.raft.core.ShardState;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.CacheUses;
+import io.concordcache.raft.store.ReadCounts;
 import io.concordcache.raft.store.RegionUse;
+import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.ShardMetrics;
 import io.concordcache.raft.store.StoreMetrics.CacheMetrics;
 import io.concordcache.raft.store.StoreMetrics.Stored;
@@ -39,6 +41,7 @@ public final class MemberMeters {
         private final AtomicLong evictions = new AtomicLong();
         private final AtomicLong expirations = new AtomicLong();
         private final AtomicReference<RegionUse> clientUse = new AtomicReference<>(RegionUse.NONE);
+        private final AtomicReference<ReadCounts> nearReads = new AtomicReference<>(ReadCounts.NONE);
 
         /** Safe only with a single writer, the apply thread. */
         private static void increment(AtomicLong more) {
@@ -77,6 +80,7 @@ public final class MemberMeters {
 
     private final Map<Long, Counts> caches = new ConcurrentHashMap<>();
     private final CacheUses uses;
+    private final ReportedRoles clientRoles = new ReportedRoles();
     private final AtomicLong elections = new AtomicLong();
     private volatile long leaderSince = System.nanoTime();
     /** When this replica was first seen to be behind; 0 while it is up to date. */
@@ -123,6 +127,47 @@ public final class MemberMeters {
                 of(cache.id()).clientUse.accumulateAndGet(use, RegionUse::plus);
             }
         });
+    }
+
+    /** Adds a client's near-cache reads, by cache id, and its use of roles. Ignores caches that do not exist. */
+    public void reported(Map<Long, ReadCounts> nearReads, List<RoleUse> roles, CacheState state) {
+        nearReads.forEach((cacheId, reads) -> {
+            if (state.cache(cacheId) != null) {
+                of(cacheId).nearReads.accumulateAndGet(reads, ReadCounts::plus);
+            }
+        });
+        clientRoles.retain(cacheId -> state.cache(cacheId) != null);
+        for (RoleUse use : roles) {
+            CacheInfo cache = state.cache(use.cacheName());
+            if (cache != null && CacheDefinition.isRegion(use.cacheName())) {
+                clientRoles.add(cache.id(), use);
+            }
+        }
+    }
+
+    /** Returns the totals that clients have reported for the roles of existing regions. */
+    public List<RoleUse> clientRoles(CacheState state) {
+        return clientRoles.totals(cacheId -> state.cache(cacheId) != null);
+    }
+
+    /**
+     * Returns the reads of each cache by this process and its clients. A Hibernate region counts its lookups, because its store reads
+     * include prefetches and entries that Hibernate cannot use.
+     */
+    public Map<String, ReadCounts> reads(CacheState state) {
+        Map<String, CacheUse> used = uses.now();
+        Map<String, ReadCounts> reads = new HashMap<>();
+        for (CacheInfo info : state.storedCaches()) {
+            String name = info.definition().name();
+            Counts counts = of(info.id());
+            CacheUse own = used.getOrDefault(name, CacheUse.NONE);
+            ReadCounts ofClients = CacheDefinition.isRegion(name)
+                    ? ReadCounts.of(Objects.requireNonNull(counts.clientUse.get()))
+                    : new ReadCounts(counts.hits.sum(), counts.misses.sum())
+                            .plus(Objects.requireNonNull(counts.nearReads.get()));
+            reads.put(name, ofClients.plus(new ReadCounts(own.hits(), own.misses())));
+        }
+        return reads;
     }
 
     /** Returns the use of each Hibernate region by this process and its clients. */

@@ -7,11 +7,14 @@ import io.concordcache.raft.member.history.LocalListeners;
 import io.concordcache.raft.store.CacheUses;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.Observers;
+import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.ShardChange;
 import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Traces;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,7 @@ public record StoreRegistrations(
         Subscriptions subscriptions,
         LocalListeners listeners,
         CacheUses uses,
+        Supplier<List<RoleUse>> roles,
         CircuitBreaker breaker,
         MemoryBudget memory,
         FatalErrors errors,
@@ -33,13 +37,15 @@ public record StoreRegistrations(
             CircuitBreaker breaker,
             MemoryBudget memory,
             FatalErrors errors,
-            Function<String, CacheDefinition> serverDefinitions) {
+            Function<String, CacheDefinition> serverDefinitions,
+            Supplier<List<RoleUse>> roles) {
         this(
                 new Observers(),
                 Traces.found(),
                 new Subscriptions(),
                 new LocalListeners(),
                 new CacheUses(),
+                roles,
                 breaker,
                 memory,
                 errors,

@@ -7,7 +7,7 @@ import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the report in a {@link Request.ReportingProbe}, and answers the probe. */
+/** Counts clients' reports, and answers the probe in a {@link Request.ReportingProbe}. */
 public final class RegionReportHandler implements MemberService.RequestHandler {
     private final Replica replica;
     private final MemberMeters meters;
@@ -21,6 +21,10 @@ public final class RegionReportHandler implements MemberService.RequestHandler {
 
     @Override
     public @Nullable Response handle(Request request, Caller caller) {
+        if (request instanceof Request.UsageReport report) {
+            meters.reported(report.nearReads(), report.roles(), replica.state());
+            return new Response.Done();
+        }
         if (!(request instanceof Request.ReportingProbe probe)) {
             return null;
         }
