@@ -486,7 +486,7 @@ function readRate(before, now, seconds) {
 let last = null;
 /** @param at when the figures were requested; a response that waits for a member is no newer for that */
 function chart(at, text, usage) {
-  if (last && at <= last.at) {
+  if (last && at - last.at < EVERY_MS / 2) { // the refresh after a user action is too early for a rate
     return;
   }
   const now = {at, samples: parseMetrics(text), reads: readCounters(usage)};
