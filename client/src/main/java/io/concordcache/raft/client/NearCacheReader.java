@@ -232,6 +232,11 @@ final class NearCacheReader implements EntryReader {
     }
 
     @Override
+    public long clears(Bytes prefix) {
+        return leased == null ? 0 : leased.view().fullInvalidations();
+    }
+
+    @Override
     public boolean isAt(Bytes key, long revision, long expiresAtMillis, ReadLevel level) {
         LeasedCache cache = leasedFor(level);
         if (cache == null || revision == NO_REVISION) {

@@ -485,6 +485,11 @@ public final class MemberStore implements CacheStore {
         }
 
         @Override
+        public long clears(Bytes prefix) {
+            return now().clears(prefix);
+        }
+
+        @Override
         public boolean isAt(Bytes key, long revision, long expiresAtMillis, ReadLevel level) {
             return now().isAt(key, revision, expiresAtMillis, level);
         }
