@@ -1,12 +1,15 @@
 package io.concordcache.spring;
 
+import io.concordcache.hibernate.CacheReport;
 import io.concordcache.hibernate.ConcordRegionFactory;
 import io.concordcache.hibernate.config.ApplicationProperties;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.spring.cache.ReplicaSettings;
+import org.hibernate.SessionFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -52,6 +55,17 @@ public class ConcordHibernateAutoConfiguration {
             properties.put(HibernateStoreProperties.STORE, manager);
             settings.ifAvailable(of -> HibernateStoreProperties.addClassFilter(properties, of));
         };
+    }
+
+    /** For Actuator, whose endpoint API is the same in Spring Boot 3 and 4. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({ConditionalOnAvailableEndpoint.class, SessionFactory.class, CacheReport.class})
+    static class Report {
+        @Bean
+        @ConditionalOnAvailableEndpoint
+        CacheReportEndpoint concordCacheReportEndpoint(ConfigurableApplicationContext context) {
+            return new CacheReportEndpoint(context);
+        }
     }
 
     /** For Spring Boot 3. */

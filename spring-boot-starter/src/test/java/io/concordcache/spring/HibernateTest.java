@@ -26,10 +26,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import javax.management.MBeanServer;
+import javax.management.MBeanServerFactory;
 import org.hibernate.Hibernate;
 import org.hibernate.LazyInitializationException;
 import org.hibernate.SessionFactory;
@@ -38,8 +41,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
+import org.springframework.boot.actuate.autoconfigure.endpoint.jmx.JmxEndpointAutoConfiguration;
+import org.springframework.boot.actuate.endpoint.InvocationContext;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
+import org.springframework.boot.actuate.endpoint.jmx.JmxEndpointsSupplier;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -144,6 +154,33 @@ class HibernateTest {
         } finally {
             manager.close();
         }
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({"true, 'hits=1, misses={absent='", "false, '{factories={}}'"})
+    void actuatorReportsTheFactoriesThatUseConcord(boolean isEnabled, String expected) {
+        application
+                .withConfiguration(
+                        AutoConfigurations.of(EndpointAutoConfiguration.class, JmxEndpointAutoConfiguration.class))
+                .withBean(MBeanServer.class, () -> MBeanServerFactory.newMBeanServer())
+                .withPropertyValues(
+                        "concord.hibernate.enabled=" + isEnabled,
+                        "spring.jpa.properties.hibernate.cache.use_second_level_cache=" + isEnabled,
+                        "spring.jmx.enabled=true",
+                        "management.endpoints.jmx.exposure.include=concord")
+                .run(context -> {
+                    readTwice(context.getBean(EntityManagerFactory.class));
+
+                    assertThat(context.getBean(JmxEndpointsSupplier.class).getEndpoints())
+                            .singleElement()
+                            .extracting(endpoint -> endpoint.getOperations()
+                                    .iterator()
+                                    .next()
+                                    .invoke(new InvocationContext(SecurityContext.NONE, Map.of())))
+                            .asString()
+                            .contains(expected);
+                });
     }
 
     static Statistics readTwice(EntityManagerFactory factory) {
