@@ -26,6 +26,7 @@ import io.concordcache.hibernate.read.PlannedFind;
 import io.concordcache.hibernate.read.PrimaryFallback;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
+import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.statement.ClearReport;
@@ -39,6 +40,8 @@ import io.concordcache.hibernate.transaction.FlushedKeys;
 import io.concordcache.hibernate.transaction.SessionLocks;
 import io.concordcache.hibernate.transaction.SharedTransaction;
 import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.hibernate.verify.HitVerifier;
+import io.concordcache.hibernate.verify.StatementTracker;
 import io.concordcache.raft.jdbc.ReplicaDetector;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.RoleUse;
@@ -48,6 +51,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
 import org.hibernate.boot.spi.SessionFactoryOptions;
@@ -71,7 +75,8 @@ final class SessionFactoryCache implements RegionContext {
     private final FreshnessGate freshness;
     private final DatabaseTraits traits;
     private final SharedTransaction.JtaRegistry<SessionLocks> jtaTransactions = new SharedTransaction.JtaRegistry<>();
-    private final StatementListener invalidator = new StatementInvalidator(this);
+    private final StatementListener invalidator;
+    private final @Nullable HitVerifier verifier;
     private final Set<String> warnings = ConcurrentHashMap.newKeySet();
     private final ChangeMetrics changeMetrics = new ChangeMetrics();
     private volatile @Nullable SessionFactoryImplementor sessionFactory;
@@ -105,6 +110,11 @@ final class SessionFactoryCache implements RegionContext {
                 new FlushedKeys(settings.lockTimeout()),
                 this::warnOnce);
         keys = new KeyCodec(values::keyMarshaller);
+        verifier = settings.verify().isEnabled()
+                ? new HitVerifier(this, settings.verify(), () -> ThreadLocalRandom.current().nextDouble())
+                : null;
+        StatementListener locking = new StatementInvalidator(this);
+        invalidator = verifier == null ? locking : new StatementTracker(locking, verifier);
     }
 
     /** Opens the store in the background. */
@@ -147,9 +157,16 @@ final class SessionFactoryCache implements RegionContext {
     void completeStartup() {
         settings().checkTables(mapping().graph().tables());
         mapping().limitations().warnings().forEach(LOG::warn);
+        if (settings.verify().isTrial()) {
+            LOG.info("{}verify is 100%: the cache is filled and checked, but all answers come from the database", RegionSettings.PREFIX);
+        }
         LoadListenerAdapter.install(sessionFactory(), (event, type, loader) -> {
             Runnable load = () -> PlannedFind.aroundLoad(event, type, loader);
-            load.run();
+            if (verifier == null) {
+                load.run();
+            } else {
+                verifier.aroundLoad(event, load);
+            }
             PrimaryFallback.afterLoad(event, type, load);
         });
         CollectionListenerAdapter.install(sessionFactory(), StaleEntryEvictor::evictCollection);
@@ -217,6 +234,11 @@ final class SessionFactoryCache implements RegionContext {
     @Nullable
     ChangePoller changePoller() {
         return changePoller;
+    }
+
+    @Override
+    public @Nullable HitSampler sampler() {
+        return verifier;
     }
 
     @Override

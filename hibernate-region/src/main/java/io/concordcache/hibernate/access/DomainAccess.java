@@ -12,6 +12,7 @@ import io.concordcache.hibernate.read.CachedRole;
 import io.concordcache.hibernate.read.DomainReader;
 import io.concordcache.hibernate.read.References;
 import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.region.RegionContext;
 import io.concordcache.hibernate.region.RoleCounters;
 import io.concordcache.hibernate.region.ValueTag;
@@ -49,6 +50,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     private final AccessType type;
     private final ValueTag tag;
     private final RoleCounters counters;
+    private final @Nullable HitSampler sampler;
 
     /** Null until the mapping is known. */
     private volatile @Nullable Boolean hasReferences;
@@ -65,6 +67,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         this.role = role;
         this.type = type;
         this.counters = region.counters().of(role.label());
+        this.sampler = region.context().sampler();
         this.tag = new ValueTag(region.context(), mapping -> mapping.signature(role));
     }
 
@@ -231,6 +234,13 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
                 : value;
     }
 
+    @Override
+    public final boolean sample(SharedSessionContractImplementor session, RegionKey key) {
+        return sampler != null
+                && sampler.isDue()
+                && sampler.sample(session, new HitSampler.Hit(region, counters, key.bytes(), tag.get()), role, key);
+    }
+
     /** Receives a hit, or a trusted load. */
     void onRead(SharedSessionContractImplementor session, RegionKey key, Object value) {}
 
@@ -315,8 +325,12 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
         if (session.getCacheMode().getJpaStoreMode() == CacheStoreMode.REFRESH) {
             return load.replace(trusted, RowVersions.NONE);
         }
+        return verify(session, (RegionKey) key, trusted) && store(load, (RegionKey) key, trusted, version);
+    }
 
-        return store(load, (RegionKey) key, trusted, version);
+    /** Compares a load with a sampled hit, if there is one. Returns false if the load must not be stored. */
+    private boolean verify(SharedSessionContractImplementor session, RegionKey key, @Nullable Object value) {
+        return sampler == null || sampler.onLoad(session, role, key, value);
     }
 
     /** @param value null if it is not trusted */

@@ -10,9 +10,11 @@ import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.mapping.SqlNames;
 import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.transaction.LoadOrigin;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.store.MissReason;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.Objects;
@@ -84,6 +86,10 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
         int order = rowVersion == RowVersions.NONE ? 0 : compareWithCached(load.session(), key, rowVersion);
         String tenant = load.session().getTenantIdentifier();
         if (order > 0) {
+            HitSampler sampler = context().sampler();
+            if (sampler != null) {
+                sampler.beforeHealing(load.session());
+            }
             StaleEntryEvictor.evictParts(persister(key), key.id(), tenant);
             return load.replace(value, rowVersion);
         }
@@ -104,9 +110,9 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
             return 0;
         }
         // A peek may be stale, but is all that is known if the read times out.
-        Object cached = region().value(bytes, tag(), region().prepareRead(bytes));
+        Object cached = region().lookUp(bytes, tag(), region().prepareRead(bytes), version -> true);
         return compare(
-                rowVersion, key, cached != null ? cached : region().reader().peek(bytes, tag()));
+                rowVersion, key, cached instanceof MissReason ? region().reader().peek(bytes, tag()) : cached);
     }
 
     private int compare(long rowVersion, RegionKey key, @Nullable Object cached) {

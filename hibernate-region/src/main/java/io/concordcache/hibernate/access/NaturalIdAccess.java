@@ -6,6 +6,7 @@ import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.mapping.ColumnType;
 import io.concordcache.hibernate.mapping.Role;
 import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.HitSampler;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.log.Log;
 import java.io.Serializable;
@@ -50,6 +51,10 @@ public final class NaturalIdAccess extends DomainAccess implements NaturalIdData
 
     @Override
     public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
+        HitSampler sampler = context().sampler();
+        if (sampler != null && sampler.awaitsNaturalId(session, role(), (RegionKey) key)) {
+            return null;
+        }
         Object id = super.get(session, key);
         return id == null || !isWatched() || new NaturalIdHitCheck(session, role().name(), (RegionKey) key).allows(id)
                 ? id

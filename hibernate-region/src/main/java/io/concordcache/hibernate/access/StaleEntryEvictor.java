@@ -94,7 +94,7 @@ public final class StaleEntryEvictor {
 
     /** Evicts the collections that a row's version covers, and the query results that hold copies of it. Does not wait. Thread-safe. */
     @SuppressWarnings("removal") // Hibernate 6.6 has no replacement for getCollectionType
-    static void evictParts(EntityPersister entity, Object id, @Nullable String tenant) {
+    public static void evictParts(EntityPersister entity, Object id, @Nullable String tenant) {
         entity.getFactory().getMappingMetamodel().forEachCollectionDescriptor(collection -> {
             CollectionDataAccess access = collection.getCacheAccessStrategy();
             if (access != null

@@ -15,6 +15,19 @@ public final class Callers {
                 name -> Coupling.NATURAL_ID_CHECK.hasName(name) || Coupling.MULTI_NATURAL_ID_LOAD.hasName(name));
     }
 
+    /** Returns whether Hibernate has loaded a natural id, and will offer it after a miss. */
+    public static boolean isNaturalIdOffer() {
+        return isCalledFrom(Coupling.NATURAL_ID_CHECK::hasName);
+    }
+
+    /** Returns whether the current statement looks up a single natural id. */
+    public static boolean isNaturalIdLoad() {
+        return StackWalker.getInstance()
+                .walk(frames -> inHibernate(frames)
+                        .limit(1)
+                        .anyMatch(frame -> frame.getClassName().endsWith(".AbstractNaturalIdLoader")));
+    }
+
     /** Returns whether Hibernate checks if an entity with an assigned id is new. */
     public static boolean isTransienceCheck() {
         return isCalledFrom(Coupling.TRANSIENCE_CHECK::hasName);

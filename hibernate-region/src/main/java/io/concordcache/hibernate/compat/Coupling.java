@@ -64,6 +64,7 @@ enum Coupling {
     QUERY_HASH(Need.QUERY_CACHE, "cache.spi.QueryKey#hashCode"),
     QUERY_PARAMETERS(Need.QUERY_CACHE, "query.internal.QueryParameterBindingsImpl$ParameterBindingsMementoImpl#values"),
     RESULT_ROWS(Need.QUERY_CACHE, "cache.internal.QueryResultsCacheImpl$CacheItem#results"),
+    RESULT_TIMESTAMP(Need.QUERY_CACHE, "cache.internal.QueryResultsCacheImpl$CacheItem#timestamp"),
     COLUMN_NAMES(Need.QUERY_CACHE, "sql.results.jdbc.internal.CachedJdbcValuesMetadata#columnNames"),
     COLUMN_TYPES(Need.QUERY_CACHE, "sql.results.jdbc.internal.CachedJdbcValuesMetadata#types"),
     COLUMN_INDEXES(

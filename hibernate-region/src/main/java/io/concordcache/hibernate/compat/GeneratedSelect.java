@@ -30,11 +30,13 @@ public final class GeneratedSelect implements JdbcValuesMappingProducer {
     private final SelectShape asLoader;
     private final boolean hasAggregate;
     private final boolean limitsOwners;
+    private final ResultShape result;
 
     private GeneratedSelect(JdbcValuesMappingProducer producer, SelectStatement statement) {
         this.producer = producer;
         asQuery = SelectAnalyzer.ofQuery(statement);
         asLoader = SelectAnalyzer.ofLoader(statement);
+        result = ResultShape.of(statement);
         limitsOwners = SelectAnalyzer.pageOf(statement) != null;
         hasAggregate = statement.getDomainResultDescriptors().stream().anyMatch(GeneratedSelect::hasAggregate);
     }
@@ -57,6 +59,12 @@ public final class GeneratedSelect implements JdbcValuesMappingProducer {
     /** Returns whether a cached result would hold an embeddable that is stored in one column. */
     public static boolean selectsAggregate(JdbcOperationQuery select) {
         return QueryInternals.mappingProducer(select) instanceof GeneratedSelect generated && generated.hasAggregate;
+    }
+
+    public static ResultShape resultShapeOf(JdbcOperationQuery select) {
+        return QueryInternals.mappingProducer(select) instanceof GeneratedSelect generated
+                ? generated.result
+                : ResultShape.UNKNOWN;
     }
 
     static JdbcValuesMappingProducer mark(JdbcValuesMappingProducer producer, SelectStatement statement) {

@@ -82,4 +82,9 @@ public final class QueryCacheInternals {
     public static @Nullable List<Object> rows(Object value) {
         return Coupling.RESULT_ROWS.isMemberOf(value) ? (List<Object>) Coupling.RESULT_ROWS.get(value) : null;
     }
+
+    /** Returns the caching timestamp of the transaction that loaded a result. */
+    public static long timestamp(Object result) {
+        return (Long) Coupling.RESULT_TIMESTAMP.get(result);
+    }
 }

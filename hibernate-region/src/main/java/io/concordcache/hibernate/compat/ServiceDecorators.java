@@ -171,6 +171,8 @@ public final class ServiceDecorators {
                     Object result = Proxies.proceed(invocation, listener.beforeStatement(context, statement));
                     if (result instanceof ScrollableResults || result instanceof Stream) {
                         listener.onCursorOpened(context, statement);
+                    } else {
+                        listener.onResult(context, result);
                     }
                     return result;
                 }

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.compat;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
+import org.jspecify.annotations.Nullable;
 
 /** Is called on the thread that executes a statement. What a method returns runs after the statement, even if that fails. */
 public interface StatementListener {
@@ -17,4 +18,7 @@ public interface StatementListener {
 
     /** Follows a query whose rows Hibernate will read later. */
     void onCursorOpened(ExecutionContext execution, JdbcOperationQuery query);
+
+    /** Follows a statement that has succeeded, and what {@link #beforeStatement} has returned. */
+    default void onResult(ExecutionContext execution, @Nullable Object result) {}
 }

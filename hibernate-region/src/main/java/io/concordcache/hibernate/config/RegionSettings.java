@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  *     operation timeout. If too short, hits are lost
  * @param outboxPoll how often a node polls the outbox under {@link LockFailurePolicy#OUTBOX}. 50 ms to 1 m, default 1 s
  * @param sqlChanges the invalidation of changes by plain SQL; off by default
+ * @param verify the comparison of hits with the database; off by default
  * @param namespace separates application versions that run side by side: values from another namespace are misses, but
  *     its writes still invalidate. Empty by default
  * @param database names the database in place of the identity that it reports; values from another database are misses. Empty by default
@@ -73,6 +74,7 @@ public record RegionSettings(
         @Nullable Duration readTimeout,
         Duration outboxPoll,
         SqlChangeSettings sqlChanges,
+        VerifySettings verify,
         String namespace,
         String database,
         DatabaseSettings visibility,
@@ -125,6 +127,8 @@ public record RegionSettings(
     public static final String SQL_CHANGES_NAME = PREFIX + SQL_CHANGES;
     private static final String SQL_CHANGES_TABLES = "sql-changes-tables";
     private static final String MAX_STALENESS = "max-staleness";
+    private static final String VERIFY = "verify";
+    private static final String ON_WRONG_HIT = "on-wrong-hit";
     private static final String NAMESPACE = "namespace";
     private static final String DATABASE = "database";
     private static final String ISOLATION = "isolation";
@@ -151,6 +155,8 @@ public record RegionSettings(
             SQL_CHANGES,
             SQL_CHANGES_TABLES,
             MAX_STALENESS,
+            VERIFY,
+            ON_WRONG_HIT,
             NAMESPACE,
             DATABASE,
             ISOLATION,
@@ -206,6 +212,9 @@ public record RegionSettings(
                 parseReadTimeout(ours.get(READ_TIMEOUT)),
                 parse(ours, OUTBOX_POLL, Duration.ofSeconds(1), between(SHORTEST_POLL, LONGEST_POLL), "50ms to 1m"),
                 parseSqlChanges(ours),
+                new VerifySettings(
+                        parse(ours, VERIFY, 0.0, VerifySettings::parseShare, "off, or a share such as 0.1% or 100%"),
+                        parseEnum(ours, ON_WRONG_HIT, VerifySettings.Reaction.LOG)),
                 parse(ours, NAMESPACE, "", Function.identity(), "a word"),
                 parse(ours, DATABASE, "", String::strip, "a name"),
                 new DatabaseSettings(

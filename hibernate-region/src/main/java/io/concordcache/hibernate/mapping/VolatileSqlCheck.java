@@ -10,12 +10,16 @@ import org.hibernate.boot.Metadata;
 import org.hibernate.mapping.PersistentClass;
 
 /** Finds cached SQL fragments whose result changes without a write. */
-final class VolatileSqlCheck {
+public final class VolatileSqlCheck {
     private static final Pattern VOLATILE = Pattern.compile(
             "(?i)\\b(?:current_(?:date|time|timestamp|user|setting)|localtime|localtimestamp|sysdate|systimestamp|session_user|sys_context"
                     + "|(?:now|curdate|getdate|getutcdate|sysdatetime|utc_timestamp|clock_timestamp|age|rand|random)(?=\\s*\\())\\b");
 
     private VolatileSqlCheck() {}
+
+    public static boolean isVolatile(String sql) {
+        return VOLATILE.matcher(sql).find();
+    }
 
     static List<String> warnings(Metadata metadata, Set<Role> cached) {
         Map<String, String> fragments = new TreeMap<>();

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.read;
 
+import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.RoleCounters;
 import io.concordcache.raft.core.Bytes;
@@ -41,4 +42,7 @@ public interface CachedRole {
 
     /** Returns whether a hit can make Hibernate load other entities or collections. */
     boolean hasReferences();
+
+    /** Returns true if a hit must be answered as a miss, to be compared with the database. */
+    boolean sample(SharedSessionContractImplementor session, RegionKey key);
 }

@@ -56,6 +56,12 @@ public final class DomainReader {
             return null;
         }
         role.counters().hit(!TransactionSync.of(session).reads().takeArrival(region, key.bytes()) && isLocal);
+        if (role.sample(session, key)) {
+            if (starting != null) {
+                starting.abandon();
+            }
+            return null;
+        }
         return value;
     }
 

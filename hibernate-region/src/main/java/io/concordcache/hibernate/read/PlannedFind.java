@@ -159,6 +159,12 @@ public final class PlannedFind implements SessionReads.Find {
         return values != null;
     }
 
+    /** Turns the hit that has just been collected into a miss. */
+    void abandon() {
+        values = null;
+        session.getPersistenceContextInternal().afterLoad();
+    }
+
     /** Returns a value that has been collected, or null. */
     @Nullable
     Object valueOf(RegionKey key) {

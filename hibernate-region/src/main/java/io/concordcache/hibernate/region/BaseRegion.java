@@ -15,6 +15,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Slot;
@@ -299,6 +300,15 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
             from.writer.forgetSent(key);
         }
         return value;
+    }
+
+    /** Returns the entry by a linearizable read that follows this node's writes. Null does not prove that it is absent. */
+    public final @Nullable Entry entry(Bytes key) {
+        if (!isUsable()) {
+            return null;
+        }
+        writer().awaitPending(key);
+        return writer().isOverdue(key) ? null : reader().entry(key);
     }
 
     /** Returns whether a value is cached. Has no read deadline, because an application may evict only what it finds. */

@@ -57,8 +57,13 @@ public final class FreshnessGate {
     }
 
     public boolean watches(Role role) {
+        return isWatched(role);
+    }
+
+    /** Returns whether a role or a query space is watched. */
+    public boolean isWatched(Object reader) {
         Scope watched = scope;
-        return watched == null ? isEnabled : watched.readers.contains(role);
+        return watched == null ? isEnabled : watched.readers.contains(reader);
     }
 
     /** Must be called before the store is read. */
@@ -122,7 +127,8 @@ public final class FreshnessGate {
         return watched.readers.contains(space) ? isFresh(space) : !watched.tables.contains(SqlNames.normalize(space));
     }
 
-    private boolean isFresh(Object reader) {
+    /** Returns whether the changes of a watched role or query space that are older than the bound have been applied. */
+    public boolean isFresh(Object reader) {
         Poll poll = lastPoll;
         return poll != null
                 && System.nanoTime() - poll.beganNanos <= maxStalenessNanos

@@ -1,6 +1,7 @@
 package io.concordcache.hibernate.region;
 
 import io.concordcache.hibernate.compat.GeneratedSelect;
+import io.concordcache.hibernate.compat.QueryCacheInternals;
 import io.concordcache.hibernate.compat.SessionInternals;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.mapping.CacheMapping;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class QueryResultsRegionImpl extends BaseRegion implements QueryResultsRegion {
     private final ValueTag tag;
     private final RoleCounters lookups;
+    private final @Nullable HitSampler sampler;
 
     private final BiPredicate<SharedSessionContractImplementor, Object> isWorthServing;
 
@@ -36,6 +38,7 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             RegionContext context, String name, BiPredicate<SharedSessionContractImplementor, Object> isWorthServing) {
         super(context, name, RegionSettings.Kind.QUERY);
         this.isWorthServing = isWorthServing;
+        sampler = context.sampler();
         tag = new ValueTag(context, CacheMapping::querySignature);
         lookups = counters().of(name);
     }
@@ -87,6 +90,16 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             lookups.miss(result instanceof MissReason reason ? reason : MissReason.BYPASSED_COST, name);
             return null;
         }
+        if (sampler != null && query != null && sampler.isDue()) {
+            if (!isUpToDate(result, query, session)) {
+                lookups.miss(query.staleReason());
+                return null;
+            }
+            if (sampler.sampleResult(session, new HitSampler.Hit(this, lookups, name, tag.get()))) {
+                lookups.hit(isLocal);
+                return null;
+            }
+        }
         TransactionSync.of(session).origin().onUnofferedRows();
         if (query == null) {
             lookups.hit(isLocal);
@@ -103,6 +116,9 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
         SessionReads.Query query = TransactionSync.of(session).reads().query();
         if (query != null && query.setOnEnd(null)) {
             lookups.miss(query.staleReason());
+        }
+        if (sampler != null && !sampler.onResultLoad(session, value)) {
+            return;
         }
         boolean hasChanges = TransactionSync.of(session).locks().hasPending();
         if (bypassReason(session) != null
@@ -133,5 +149,13 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
                         instanceof TimestampsRegionImpl timestamps
                 && spaces.stream()
                         .noneMatch(space -> TransactionSync.of(session).locks().isSpacePending(timestamps, space));
+    }
+
+    private static boolean isUpToDate(
+            Object result, SessionReads.Query query, SharedSessionContractImplementor session) {
+        return session.getFactory()
+                .getCache()
+                .getTimestampsCache()
+                .isUpToDate(TimestampsRegionImpl.tablesOf(query), QueryCacheInternals.timestamp(result), session);
     }
 }

@@ -12,6 +12,7 @@ import io.concordcache.hibernate.transaction.TransactionSync;
 import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.jspecify.annotations.Nullable;
 
 /** The services that a session factory's cache provides to its regions. */
 public interface RegionContext {
@@ -39,6 +40,10 @@ public interface RegionContext {
     DatabaseProbe database();
 
     FreshnessGate freshness();
+
+    /** Returns null unless hits are verified. */
+    @Nullable
+    HitSampler sampler();
 
     /** Logs a message once for the session factory. Its text must not depend on data. */
     void warnOnce(String message);

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.compat.ConnectionObserver;
 import io.concordcache.hibernate.compat.SessionInternals;
+import io.concordcache.hibernate.config.DatabaseSettings;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.hibernate.store.RecentLoads;
 import io.concordcache.hibernate.store.RoleHandle;
@@ -221,6 +222,15 @@ public final class ReadView {
         return !rule.hasSnapshot() || isImplicit || session.isTransactionInProgress()
                 ? rule
                 : IsolationRule.LATEST_COMMIT;
+    }
+
+    /** Returns whether later statements are known to show all that their server has committed by now. */
+    public boolean showsLatestCommits() {
+        if (!mayHaveSnapshot || (!isImplicit && !session.isTransactionInProgress())) {
+            return true;
+        }
+        isolation.confirm();
+        return database.settings().isolation() == DatabaseSettings.Handling.RESPECT && !rule().hasSnapshot();
     }
 
     /** Returns whether data that can change may come from the cache now. */

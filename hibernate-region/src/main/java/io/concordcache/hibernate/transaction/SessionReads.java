@@ -58,6 +58,9 @@ public final class SessionReads {
     /** A {@code find} with an entity graph or a fetch profile in progress. Its state belongs to the reader. */
     public interface Find {}
 
+    /** The hits that wait for their comparison with the database. Their state belongs to the verifier. */
+    public interface Samples {}
+
     private final SharedSessionContractImplementor session;
     private final LoadQueue queue;
     private final Supplier<SessionConnection> connection;
@@ -70,6 +73,7 @@ public final class SessionReads {
     private @Nullable Query query;
     private @Nullable MultiLoad multiLoad;
     private @Nullable Find find;
+    private @Nullable Samples samples;
     private LoadEventListener.@Nullable LoadType loadType;
     private @Nullable DeferredLoads deferredLoads;
     private long loads;
@@ -159,6 +163,13 @@ public final class SessionReads {
 
     public void setFind(@Nullable Find current) {
         find = current;
+    }
+
+    public Samples samples(Supplier<Samples> first) {
+        if (samples == null) {
+            samples = first.get();
+        }
+        return samples;
     }
 
     public @Nullable MultiLoad multiLoad() {

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.transaction;
 
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Stamp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -76,6 +77,13 @@ public final class TransactionSync implements CacheTransactionSynchronization {
     /** Returns whether a load may show changes of this transaction, by a trigger or by JDBC. */
     public boolean mayReadOwnChanges() {
         return locks.hasPending() || connection().isExposed() || connection().hasImplicitWrites();
+    }
+
+    /** Returns whether the session's statements show only committed data. */
+    public boolean readsOnlyCommits() {
+        return !mayReadOwnChanges()
+                && getCachingTimestamp() != Stamp.ZERO
+                && (session.isTransactionInProgress() || !DeferredLoads.mayBeInUnjoinedTransaction(session));
     }
 
     /** Sends a loaded value when the transaction has committed, or without one at once. Returns false if it was dropped. */

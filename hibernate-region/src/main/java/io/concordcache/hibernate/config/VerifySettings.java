@@ -1,0 +1,36 @@
+package io.concordcache.hibernate.config;
+
+/**
+ * The comparison of hits with the database.
+ *
+ * @param share the share of hits that read the database instead, from 0 (the default) to 1
+ * @param onWrongHit what follows a difference, besides its eviction and count
+ */
+public record VerifySettings(double share, Reaction onWrongHit) {
+    /** The values of {@code on-wrong-hit}. */
+    public enum Reaction {
+        LOG,
+        THROW
+    }
+
+    /** Requires the percent sign, because 1 could mean one hit in a hundred or all. */
+    static double parseShare(String text) {
+        String share = text.strip();
+        if (share.equalsIgnoreCase("off") || share.equals("false")) { // YAML reads off as false
+            return 0;
+        }
+        if (!share.matches("(100(\\.0+)?|\\d?\\d(\\.\\d+)?) ?%")) {
+            throw new IllegalArgumentException();
+        }
+        return Double.parseDouble(share.replace("%", "")) / 100;
+    }
+
+    public boolean isEnabled() {
+        return share > 0;
+    }
+
+    /** Returns whether no answer may come from the cache. */
+    public boolean isTrial() {
+        return share >= 1;
+    }
+}

@@ -1,0 +1,247 @@
+package io.concordcache.hibernate.verify;
+
+import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.compat.Callers;
+import io.concordcache.hibernate.compat.GeneratedSelect;
+import io.concordcache.hibernate.compat.QueryCacheInternals;
+import io.concordcache.hibernate.compat.ResultShape;
+import io.concordcache.hibernate.config.VerifySettings;
+import io.concordcache.hibernate.mapping.CacheMapping;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.hibernate.region.HitSampler;
+import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.hibernate.verify.SessionSamples.Execution;
+import io.concordcache.hibernate.verify.SessionSamples.Waiting;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.log.Log;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.LoadEvent;
+import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.sql.exec.spi.ExecutionContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Samples the hits of one session factory, and matches them with their loads. An entry is wrong if it was current both before and after a statement that
+ * returned other state, because a writer locks it before its commit. Thread-safe.
+ */
+public final class HitVerifier implements HitSampler {
+    private static final Logger LOG = Log.of(HitVerifier.class);
+
+    private final RegionContext context;
+    private final VerifySettings settings;
+    private final DoubleSupplier random;
+    private final FindingReporter reporter;
+
+    /**
+     * Creates a verifier, which does not use the context yet.
+     *
+     * @param random returns numbers from 0 to below 1
+     */
+    public HitVerifier(RegionContext context, VerifySettings settings, DoubleSupplier random) {
+        this.context = context;
+        this.settings = settings;
+        this.random = random;
+        reporter = new FindingReporter(context);
+    }
+
+    @Override
+    public boolean isDue() {
+        return random.getAsDouble() < settings.share();
+    }
+
+    @Override
+    public boolean sample(SharedSessionContractImplementor session, Hit hit, Role role, RegionKey key) {
+        if (role.kind() == Role.Kind.NATURAL_ID && Callers.isNaturalIdOffer()) {
+            return false; // no answer depends on this hit
+        }
+        Sample sample = offersPlainLoads(session) && (settings.isTrial() || !Callers.isTransienceCheck())
+                ? take(session, hit, new Sample.State(role, key, session.getTenantIdentifier()))
+                : null;
+        EntityPersister wanted = key.entity();
+        if (sample == null
+                || (wanted != null && !wanted.isSubclassEntityName(StateComparison.entryOf(wanted, sample.value()).getSubclass()))) {
+            return settings.isTrial();
+        }
+        SessionSamples.of(session).add(role, sample);
+        return true;
+    }
+
+    private static boolean offersPlainLoads(SharedSessionContractImplementor session) {
+        return session.getCacheMode().isPutEnabled()
+                && session.getLoadQueryInfluencers().getEnabledFilterNames().stream().allMatch(CacheMapping.TENANT_FILTER::equals);
+    }
+
+    @Override
+    public boolean sampleResult(SharedSessionContractImplementor session, Hit hit) {
+        Execution query = SessionSamples.of(session).running();
+        if (query == null || !session.getCacheMode().isPutEnabled() || !query.isRepeatable()) {
+            return settings.isTrial();
+        }
+        Set<String> spaces = query.statement.getAffectedTableNames();
+        query.sample = take(session, hit, new Sample.Result(spaces == null ? Set.of() : Set.copyOf(spaces)));
+        query.beganEmpty = session.getPersistenceContextInternal().getNumberOfManagedEntities() == 0;
+        return query.sample != null || settings.isTrial();
+    }
+
+    /** Returns null if the session's next statement cannot prove the entry wrong. */
+    private @Nullable Sample take(SharedSessionContractImplementor session, Hit hit, Sample.Subject subject) {
+        TransactionSync transaction = TransactionSync.of(session);
+        Entry entry = transaction.readsOnlyCommits() ? hit.region().entry(hit.key()) : null;
+        Object value = entry == null ? null : context.values().read(hit.region().getName(), hit.tag(), entry.value());
+        if (entry == null || value == null) {
+            return null;
+        }
+        boolean isShown = entry.version() < transaction.getCachingTimestamp() || transaction.view().showsLatestCommits();
+        Sample sample = new Sample(hit, subject, entry, value, isShown);
+        return sample.isComparableIn(transaction) ? sample : null;
+    }
+
+    @Override
+    public boolean awaitsNaturalId(SharedSessionContractImplementor session, Role role, RegionKey key) {
+        SessionSamples samples = SessionSamples.of(session);
+        // Each lookup takes a number, so that its statement is not taken for that of an earlier sample.
+        var unused = samples.nextNumber();
+        return samples.contains(role, key.bytes()) && Callers.isNaturalIdOffer();
+    }
+
+    @Override
+    public boolean onLoad(SharedSessionContractImplementor session, Role role, RegionKey key, @Nullable Object value) {
+        SessionSamples samples = SessionSamples.of(session);
+        Waiting waiting = samples.take(role, key.bytes());
+        if (waiting == null || value == null || !offersPlainLoads(session)) {
+            return true;
+        }
+        Execution source = samples.running();
+        CollectionPersister collection = key.collection();
+        if ((source == null || source.number < waiting.number())
+                && collection != null
+                && StateComparison.elementsOf(collection, value).length == 0) {
+            source = samples.ended(); // Hibernate completes an empty collection after its statement
+        }
+        if (source == null || !source.follows(waiting)) {
+            return true;
+        }
+        Sample sample = waiting.sample();
+        Finding finding = judge(session, sample, source, () -> isEncodedAs(value, sample)
+                ? Finding.SAME
+                : new StateComparison(session, context.values().marshaller()).compare(key, sample.value(), value));
+        reporter.report(sample, finding, samples);
+        // A watched entry must keep its version until the next poll has had its chance.
+        return finding.match() == Match.UNKNOWN || (finding.match() == Match.DIFFERENT && !reporter.isWatched(sample));
+    }
+
+    private boolean isEncodedAs(Object value, Sample sample) {
+        Hit hit = sample.hit();
+        return sample.entry().value().equals(context.values().write(hit.region().getName(), hit.tag(), value));
+    }
+
+    @Override
+    public boolean onResultLoad(SharedSessionContractImplementor session, Object result) {
+        Execution query = SessionSamples.of(session).running();
+        Sample sample = query == null ? null : query.sample;
+        if (query == null || sample == null) {
+            return true;
+        }
+        ResultShape shape = GeneratedSelect.resultShapeOf(query.statement);
+        ResultComparison comparison = new ResultComparison(
+                query.statement.getSqlString(),
+                shape.isScalar() || (shape.hasOneSource() && query.beganEmpty) ? Match.DIFFERENT : Match.UNKNOWN,
+                shape.isScalar() ? Match.DIFFERENT : Match.UNKNOWN);
+        query.finding = judge(session, sample, query, () -> comparison.compare(
+                Objects.requireNonNull(QueryCacheInternals.rows(sample.value())),
+                Objects.requireNonNull(QueryCacheInternals.rows(result))));
+        return query.finding.match() == Match.UNKNOWN;
+    }
+
+    @Override
+    public void beforeHealing(SharedSessionContractImplementor session) {
+        Execution query = SessionSamples.of(session).running();
+        if (query != null && query.sample != null && !query.isConfirmed) {
+            query.isConfirmed = query.sample.isCurrent();
+        }
+    }
+
+    /** Returns the result of a comparison, or an unknown one if anything but a wrong entry may explain it. */
+    private static Finding judge(
+            SharedSessionContractImplementor session, Sample sample, Execution source, Supplier<Finding> comparison) {
+        if (!sample.isComparableIn(TransactionSync.of(session))) {
+            return Finding.UNKNOWN;
+        }
+        Finding finding;
+        try {
+            finding = comparison.get();
+        } catch (RuntimeException e) { // of the application's types; its message may contain values
+            LOG.debug("A hit in region {} cannot be compared: {}", sample.hit().region().getName(), e.getClass());
+            return Finding.UNKNOWN;
+        }
+        return finding.match() != Match.DIFFERENT || (source.isRepeatable() && (source.isConfirmed || sample.isCurrent()))
+                ? finding
+                : Finding.UNKNOWN;
+    }
+
+    /** Follows a statement that has succeeded. */
+    void afterStatement(ExecutionContext execution, @Nullable Object result) {
+        SharedSessionContractImplementor session = execution.getSession();
+        SessionSamples samples = SessionSamples.of(session);
+        Execution ended = Objects.requireNonNull(samples.ended());
+        if (ended.sample != null) {
+            reporter.report(ended.sample, ended.finding, samples);
+        } else if (result == null || (result instanceof List<?> rows && rows.isEmpty())) {
+            checkMissingRow(session, ended.number - 1, state -> isLoaderOf(state, execution));
+        }
+        samples.throwIfFailed();
+    }
+
+    private boolean isLoaderOf(Sample.State state, ExecutionContext execution) {
+        EntityPersister root = switch (state.role().kind()) {
+            case ENTITY, NATURAL_ID -> context.sessionFactory().getMappingMetamodel().getEntityDescriptor(state.role().name());
+            case COLLECTION -> null;
+        };
+        // The loader of a subclass finds no row of another one.
+        if (root == null || root.hasSubclasses()) {
+            return false;
+        }
+        return state.role().kind() == Role.Kind.NATURAL_ID
+                ? Callers.isNaturalIdLoad()
+                : root.equals(execution.getRootEntityDescriptor()) && state.key().id().equals(execution.getEntityId());
+    }
+
+    /** Runs a load by id, and notices if it has sampled an entity and then found no row. */
+    public void aroundLoad(LoadEvent event, Runnable load) {
+        SharedSessionContractImplementor session = event.getSession();
+        long began = SessionSamples.of(session).nextNumber();
+        load.run();
+        if (event.getResult() == null) {
+            checkMissingRow(session, began + 1, state -> {
+                EntityPersister entity = state.key().entity();
+                return entity != null
+                        && entity.getEntityName().equals(event.getEntityClassName())
+                        && state.key().id().equals(event.getEntityId());
+            });
+        }
+    }
+
+    private void checkMissingRow(SharedSessionContractImplementor session, long number, Predicate<Sample.State> wasSought) {
+        SessionSamples samples = SessionSamples.of(session);
+        Waiting waiting = samples.find(number);
+        Execution source = samples.ended();
+        if (waiting != null
+                && source != null
+                && source.follows(waiting)
+                && waiting.sample().subject() instanceof Sample.State state
+                && offersPlainLoads(session)
+                && wasSought.test(state)) {
+            var unused = samples.take(state.role(), state.key().bytes());
+            reporter.report(waiting.sample(), judge(session, waiting.sample(), source, () -> Finding.NO_ROW), samples);
+        }
+    }
+}

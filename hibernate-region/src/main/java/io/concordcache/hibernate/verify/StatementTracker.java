@@ -1,0 +1,50 @@
+package io.concordcache.hibernate.verify;
+
+import io.concordcache.hibernate.compat.Mutation;
+import io.concordcache.hibernate.compat.StatementListener;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.sql.exec.spi.ExecutionContext;
+import org.hibernate.sql.exec.spi.JdbcOperationQuery;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the verifier when each statement begins and ends. Thread-safe. */
+public final class StatementTracker implements StatementListener {
+    private final StatementListener next;
+    private final HitVerifier verifier;
+
+    public StatementTracker(StatementListener next, HitVerifier verifier) {
+        this.next = next;
+        this.verifier = verifier;
+    }
+
+    @Override
+    public Runnable beforeMutation(SharedSessionContractImplementor session, Mutation mutation) {
+        return next.beforeMutation(session, mutation);
+    }
+
+    @Override
+    public void onMutationPlanned(SharedSessionContractImplementor session, Mutation mutation) {
+        next.onMutationPlanned(session, mutation);
+    }
+
+    @Override
+    public Runnable beforeStatement(ExecutionContext execution, JdbcOperationQuery statement) {
+        Runnable endNext = next.beforeStatement(execution, statement);
+        Runnable end = SessionSamples.of(execution.getSession()).begin(statement, execution.getQueryOptions());
+        return () -> {
+            end.run();
+            endNext.run();
+        };
+    }
+
+    @Override
+    public void onCursorOpened(ExecutionContext execution, JdbcOperationQuery query) {
+        next.onCursorOpened(execution, query);
+    }
+
+    @Override
+    public void onResult(ExecutionContext execution, @Nullable Object result) {
+        next.onResult(execution, result);
+        verifier.afterStatement(execution, result);
+    }
+}
