@@ -1,0 +1,220 @@
+package io.concordcache.hibernate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
+import static org.hibernate.annotations.CacheConcurrencyStrategy.READ_WRITE;
+
+import io.concordcache.hibernate.access.DomainAccess;
+import io.concordcache.hibernate.mapping.Role;
+import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.RoleUse;
+import io.concordcache.raft.store.RoleUses;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.hibernate.SessionFactory;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.Formula;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The report names the reasons for misses, also those that another instance causes. */
+@Tag("slow")
+class CacheReportTest {
+    @Entity(name = "Invoice")
+    @Cache(usage = READ_WRITE, region = "shared")
+    static class Invoice {
+        @Id
+        long id;
+
+        @Formula("(select max(c.amount) from Charge c where c.invoiceId = id or c.invoiceId < 0)")
+        Integer largest;
+    }
+
+    @Entity(name = "Charge")
+    @Cache(usage = READ_WRITE, region = "shared")
+    static class Charge {
+        @Id
+        long id;
+
+        long invoiceId;
+        int amount;
+    }
+
+    @Entity(name = "Price")
+    @Cache(usage = READ_WRITE)
+    static class Price {
+        @Id
+        long id;
+
+        int amount;
+    }
+
+    enum Node {
+        SINGLE,
+        MEMBER,
+        CLIENT
+    }
+
+    private static LocalCluster cluster;
+    private static ClientStore client;
+
+    private final Databases database = new Databases();
+    private final String prefix = UUID.randomUUID().toString();
+    private final Deque<SessionFactory> factories = new ArrayDeque<>();
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = LocalCluster.start(3);
+        client = ClientStore.connect(ClientSettings.of("concord", cluster.members()));
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    @AfterEach
+    void close() {
+        factories.forEach(SessionFactory::close);
+    }
+
+    private static CacheStore member(int index) {
+        return cluster.store(cluster.members().get(index).id());
+    }
+
+    private SessionFactory open(Node node, Map<String, Object> settings) {
+        Map<String, Object> all = new HashMap<>(settings);
+        if (node != Node.SINGLE) {
+            all.put("store", node == Node.CLIENT ? client : member(0));
+        }
+        return open(all);
+    }
+
+    private SessionFactory open(Map<String, Object> settings) {
+        Map<String, Object> all = new HashMap<>(Map.of(
+                "hibernate.cache.region.factory_class", "concord",
+                "hibernate.cache.region_prefix", prefix,
+                "hibernate.cache.concord.read-timeout", "10s"));
+        settings.forEach((name, value) -> all.put("hibernate.cache.concord." + name, value));
+        SessionFactory factory = database.open(all, Invoice.class, Charge.class, Price.class);
+        if (factories.isEmpty()) {
+            factory.inTransaction(session -> Stream.of(new Invoice(), new Charge(), new Price()).forEach(session::persist));
+        }
+        factories.push(factory);
+        return factory;
+    }
+
+    private static DomainAccess access(SessionFactory factory, Class<?> type) {
+        return DomainAccess.of(factory.unwrap(SessionFactoryImplementor.class), new Role(Role.Kind.ENTITY, type.getName()));
+    }
+
+    private static RoleUse use(SessionFactory factory, Class<?> type) {
+        return CacheReport.of(factory).role(type.getName()).orElseThrow();
+    }
+
+    /** Returns what one lookup adds to the report, once its load has an outcome. */
+    private static RoleUse find(SessionFactory factory, Class<?> type) {
+        RoleUse before = use(factory, type);
+        factory.inTransaction(session -> session.find(type, 0L));
+        var unused = access(factory, type).region().getElementCountInMemory();
+        return use(factory, type).since(before);
+    }
+
+    private static void eventually(Runnable assertion) {
+        await().pollInSameThread().pollInterval(Duration.ofMillis(5)).untilAsserted(assertion::run);
+    }
+
+    private static void warm(SessionFactory factory, Class<?> type) {
+        eventually(() -> assertThat(find(factory, type).hits()).isOne());
+    }
+
+    /** Repeats the attempt, because a client may have had no lease, or the periodic report of the counts may have intervened. */
+    private static void assertMiss(SessionFactory factory, Class<?> type, Runnable cause, String reason) {
+        eventually(() -> {
+            warm(factory, type);
+            cause.run();
+            assertThat(find(factory, type).misses()).isEqualTo(Map.of(reason, 1L));
+        });
+    }
+
+    private static void charge(SessionFactory factory) {
+        factory.inTransaction(session -> session.find(Charge.class, 0L).amount++);
+    }
+
+    private static void raisePrices(SessionFactory factory) {
+        factory.inTransaction(session -> session.createMutationQuery("update Price set amount = amount + 1").executeUpdate());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void tellsClearsLocksAndEvictionsApart(Node node) {
+        SessionFactory app = open(node, Map.of());
+        CacheStore elsewhere = node == Node.SINGLE ? access(app, Price.class).region().context().store().store() : member(1);
+        SessionFactory other = open(Map.of("store", elsewhere));
+
+        assertMiss(app, Invoice.class, () -> charge(other), "cleared-subquery");
+        assertMiss(app, Price.class, () -> raisePrices(other), "cleared");
+        assertMiss(app, Price.class, () -> raisePrices(app), "cleared-bulk-statement");
+        assertMiss(app, Price.class, () -> app.getCache().evict(Price.class, 0L), "absent");
+
+        LockId lock = new LockId(1, node.ordinal());
+        List<Long> prices = List.of(access(app, Price.class).region().cacheId());
+        var unused = elsewhere.execute(new Command.SoftLock(lock, 60_000, List.of(), prices, List.of(), List.of()));
+        eventually(() -> assertThat(find(app, Price.class).misses()).isEqualTo(Map.of("locked", 1L)));
+    }
+
+    @Test
+    void namesBypassesOtherMappingsOutdatedQueriesAndOutages() {
+        try (OutageStore store = new OutageStore(Stores.local(System::currentTimeMillis))) {
+            SessionFactory app = open(Map.of("store", store));
+            warm(app, Price.class);
+            assertThat(find(open(Map.of("store", store, "invalidate-only", "true")), Price.class).misses())
+                    .containsOnlyKeys("bypassed-invalidate-only");
+            assertThat(find(open(Map.of("store", store, "namespace", "next")), Price.class).misses())
+                    .containsOnlyKeys("other-mapping");
+
+            for (int i = 0; i < 2; i++) {
+                app.inTransaction(session -> {
+                    var query = session.createQuery("select amount from Price", Integer.class)
+                            .setCacheable(true)
+                            .setCacheRegion("amounts");
+                    query.list();
+                    session.find(Price.class, 0L).amount++;
+                });
+            }
+            assertThat(CacheReport.of(app).role("amounts").orElseThrow().misses())
+                    .isEqualTo(Map.of("absent", 1L, "outdated", 1L));
+
+            store.startOutage();
+            assertThat(find(app, Price.class).misses()).containsOnlyKeys("store-unavailable");
+            store.endOutage();
+
+            List<RoleUse> totals = RoleUses.of(store).now();
+            close();
+            assertThat(RoleUses.of(store).now()).isNotEmpty().isEqualTo(totals);
+            assertThatIllegalStateException().isThrownBy(() -> CacheReport.of(app));
+        }
+    }
+}
