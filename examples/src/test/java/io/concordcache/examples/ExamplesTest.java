@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +53,20 @@ class ExamplesTest {
             Files.write(file, keys.array());
         }
         return file;
+    }
+
+    @Test
+    @Tag("slow")
+    void verificationFindsAndHealsAHiddenChange() throws SQLException {
+        Verify.show(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        assertThat(printed())
+                .containsSubsequence(
+                        "B reads Holland from the database: the cached entry is right",
+                        "A reads Holland from the cache",
+                        "B reads Netherlands from the database: the cached entry is WRONG",
+                        "A reads Netherlands",
+                        "A reads Netherlands from the cache",
+                        "verified 2, wrong 1");
     }
 
     @Test

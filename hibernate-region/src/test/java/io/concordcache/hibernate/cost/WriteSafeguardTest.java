@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.ForwardingStore;
 import io.concordcache.hibernate.Stores;
+import io.concordcache.hibernate.VerifiedHits;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
@@ -22,21 +23,33 @@ import org.junit.jupiter.api.Test;
 @Tag("one-version")
 class WriteSafeguardTest {
     private static final int OWNERS = 2 * Write.values().length;
+    private static final List<Write> SAFEGUARDED = Stream.of(Write.values())
+            .filter(each -> each.safeguard != Write.Safeguard.NONE)
+            .toList();
 
+    private final List<Write> reported = new ArrayList<>();
     private UnaryOperator<Command.SoftLock> sabotage = UnaryOperator.identity();
 
     @Test
     void eachPageIsStaleWithoutItsSafeguard() {
-        CacheStore store = new ForwardingStore(Stores.local(System::currentTimeMillis)) {
-            @Override
-            public Outcome execute(Command command) {
-                return super.execute(command instanceof Command.SoftLock lock ? sabotage.apply(lock) : command);
-            }
-        };
-        assertThat(staleAfter(store, Map.of()))
-                .containsExactlyElementsOf(Stream.of(Write.values())
-                        .filter(each -> each.safeguard != Write.Safeguard.NONE)
-                        .toList());
+        assertThat(staleAfter(sabotagedStore(), Map.of())).containsExactlyElementsOf(SAFEGUARDED);
+    }
+
+    @Test
+    void verificationReportsMissingSafeguardsAndServesNoStalePage() {
+        assertThat(staleAfter(sabotagedStore(), VerifiedHits.EVERY_HIT)).isEmpty();
+        List<Write> provable = new ArrayList<>(SAFEGUARDED);
+        // Another order of the same elements may be that of ties.
+        provable.removeAll(List.of(Write.REORDER_CHILD, Write.REORDER_IN_SUPERCLASS_TABLE));
+        assertThat(reported).containsAll(provable).isSubsetOf(SAFEGUARDED);
+    }
+
+    @Test
+    @Tag("long")
+    void verificationReportsNothingWithTheSafeguards() {
+        assertThat(staleAfter(Stores.local(System::currentTimeMillis), VerifiedHits.EVERY_HIT))
+                .isEmpty();
+        assertThat(reported).isEmpty();
     }
 
     @Test
@@ -62,11 +75,21 @@ class WriteSafeguardTest {
                 .isEmpty();
     }
 
+    private CacheStore sabotagedStore() {
+        return new ForwardingStore(Stores.local(System::currentTimeMillis)) {
+            @Override
+            public Outcome execute(Command command) {
+                return super.execute(command instanceof Command.SoftLock lock ? sabotage.apply(lock) : command);
+            }
+        };
+    }
+
     private List<Write> staleAfter(CacheStore store, Map<String, ?> settings) {
         List<Write> stale = new ArrayList<>();
         try (store;
                 Application app = new Application(store, OWNERS, settings)) {
             for (Write write : Write.values()) {
+                long wrongBefore = VerifiedHits.of(List.of(app.factory())).wrong();
                 app.write(session -> write.preparation.accept(session, write.id()));
                 app.show(write.page);
                 app.read(write.id(), 2);
@@ -74,6 +97,9 @@ class WriteSafeguardTest {
                 write.action.accept(app, write.id());
                 if (!app.read(write.id(), 2).equals(app.expected(write.id(), 2))) {
                     stale.add(write);
+                }
+                if (VerifiedHits.of(List.of(app.factory())).wrong() > wrongBefore) {
+                    reported.add(write);
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.concordcache.hibernate.differential;
 
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.SqlChanges;
+import io.concordcache.hibernate.VerifiedHits;
 import io.concordcache.hibernate.config.RegionSettings;
 import io.concordcache.raft.store.CacheStore;
 import java.sql.Connection;
@@ -31,6 +32,7 @@ import org.hibernate.stat.Statistics;
 /** Runs the same transactions on two databases: without a cache, and through two session factories that share one. */
 final class Comparison implements AutoCloseable {
     static final int ROUND_TRANSACTIONS = 100;
+    static final String ALARM = "verification reports a wrong hit";
     static final Map<String, ?> NO_CACHE =
             Map.of("hibernate.cache.use_second_level_cache", "false", "hibernate.cache.use_query_cache", "false");
 
@@ -39,6 +41,7 @@ final class Comparison implements AutoCloseable {
     private final String cachedUrl;
     private final SessionFactory reference;
     private final List<SessionFactory> nodes;
+    private final boolean verifies;
 
     /** Null unless the nodes watch changes by plain SQL. */
     private final SessionFactory outside;
@@ -51,6 +54,7 @@ final class Comparison implements AutoCloseable {
      */
     Comparison(Model model, Supplier<String> databases, List<? extends CacheStore> stores, Map<String, ?> settings) {
         this.model = model;
+        verifies = settings.containsKey(VerifiedHits.SETTING);
         referenceUrl = databases.get();
         cachedUrl = databases.get();
         reference = open(model.databaseSettings(referenceUrl), "create-only", settings, NO_CACHE);
@@ -121,6 +125,7 @@ final class Comparison implements AutoCloseable {
     private Difference replay(List<Script> scripts) {
         reference.getSchemaManager().truncateMappedObjects();
         nodes.get(0).getSchemaManager().truncateMappedObjects();
+        long wrongBefore = wrongHits();
         for (int i = 0; i < scripts.size(); i++) {
             Script script = scripts.get(i);
             List<String> expected = run(reference, script);
@@ -131,12 +136,19 @@ final class Comparison implements AutoCloseable {
             if (!actual.equals(expected)) {
                 return new Difference(scripts.subList(0, i + 1), expected, actual);
             }
+            if (wrongHits() > wrongBefore) {
+                return new Difference(scripts.subList(0, i + 1), expected, List.of(ALARM));
+            }
             failedTransactions += expected.stream()
                     .filter(result -> result.startsWith(ScriptRunner.FAILED))
                     .count();
         }
         Difference rows = new Difference(scripts, rows(referenceUrl), rows(cachedUrl));
         return rows.actual.equals(rows.expected) ? null : rows;
+    }
+
+    private long wrongHits() {
+        return verifies ? VerifiedHits.of(nodes).wrong() : 0;
     }
 
     private List<String> run(SessionFactory factory, Script script) {

@@ -3,6 +3,7 @@ package io.concordcache.hibernate.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.Stores;
+import io.concordcache.hibernate.VerifiedHits;
 import io.concordcache.hibernate.compat.GeneratedSelect;
 import io.concordcache.hibernate.compat.Mutation;
 import io.concordcache.hibernate.compat.SelectShape;
@@ -67,9 +68,23 @@ class DifferentialCanaryTest {
     @ParameterizedTest
     @EnumSource
     void theComparisonDetectsAMissingRule(Canary canary) throws ReflectiveOperationException {
+        assertThat(findDifference(canary, Map.of()))
+                .hasValueSatisfying(report -> assertThat(report.lines()).hasSizeLessThan(15));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void verificationReportsAMissingRule(Canary canary) throws ReflectiveOperationException {
+        assertThat(findDifference(canary, VerifiedHits.EVERY_HIT))
+                .hasValueSatisfying(report -> assertThat(report).contains(Comparison.ALARM));
+    }
+
+    private static Optional<String> findDifference(Canary canary, Map<String, ?> settings)
+            throws ReflectiveOperationException {
         try (LocalStore store = Stores.local(System::currentTimeMillis);
                 Comparison comparison = new Comparison(
-                        canary.model, () -> "jdbc:h2:mem:" + UUID.randomUUID(), List.of(store, store), Map.of())) {
+                        canary.model, () -> "jdbc:h2:mem:" + UUID.randomUUID(), List.of(store, store), settings)) {
             for (SessionFactory node : comparison.nodes()) {
                 disable(
                         canary,
@@ -79,9 +94,7 @@ class DifferentialCanaryTest {
                                         .getRegion())
                                 .context());
             }
-
-            assertThat(comparison.findDifference(0, 200))
-                    .hasValueSatisfying(report -> assertThat(report.lines()).hasSizeLessThan(15));
+            return comparison.findDifference(0, 200);
         }
     }
 

@@ -38,6 +38,8 @@ record Observation(Kind what, long row, long from, long to, List<String> words) 
         ASYNC_UNLOCK,
         /** An unlock with new state was not awaited. */
         ASYNC_FILL,
+        /** More hits were verified. Words: their number, how many were wrong, and the role. */
+        VERIFIED,
         /** A process's second-level cache hits and misses, its query cache hits, and its transactions on the replica. */
         STATISTICS
     }

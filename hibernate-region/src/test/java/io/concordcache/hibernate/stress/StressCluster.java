@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.hibernate.DatabaseServer;
+import io.concordcache.hibernate.VerifiedHits;
 import io.concordcache.hibernate.stress.FaultyStore.Canary;
 import io.concordcache.hibernate.stress.Observation.Kind;
 import io.concordcache.raft.cluster.Jvm;
@@ -89,7 +90,33 @@ final class StressCluster implements AutoCloseable {
         KILLED_PROCESS
     }
 
-    record Setup(Database database, Workload workload, Canary canary) {}
+    /** Whether the applications verify their hits. The first verifies only half, so that its sessions mix both kinds. */
+    enum Verification {
+        OFF,
+        ON,
+        /** Each application also runs a {@link BatchWorker}. */
+        WITH_BATCHES;
+
+        private static final String PROPERTY = "stress.verification";
+
+        static Verification ofThisProcess() {
+            return valueOf(System.getProperty(PROPERTY, OFF.name()));
+        }
+
+        private String option() {
+            return "-D" + PROPERTY + "=" + name();
+        }
+
+        private String share(int application) {
+            return this == OFF ? "off" : application == 1 ? "50%" : "100%";
+        }
+    }
+
+    record Setup(Database database, Workload workload, Canary canary, Verification verification) {
+        Setup(Database database, Workload workload, Canary canary) {
+            this(database, workload, canary, Verification.OFF);
+        }
+    }
 
     /** Recorded reads, and lookups of entities, collections and query results in the cache. */
     record Usage(long reads, long hits, long misses) {}
@@ -110,6 +137,7 @@ final class StressCluster implements AutoCloseable {
     private final Workload workload;
     private final Path logs;
     private final Canary canary;
+    private final Verification verification;
     private final Random random;
     private final Path agent;
     private final Network network = new Network(DATABASE_HOST);
@@ -124,9 +152,10 @@ final class StressCluster implements AutoCloseable {
         this.database = setup.database;
         this.workload = setup.workload;
         this.canary = setup.canary;
+        this.verification = setup.verification;
         this.directory = directory;
         this.databaseDirectory = databaseDirectory;
-        this.logs = emptyLogDirectory(database + "-" + workload + "-" + canary);
+        this.logs = emptyLogDirectory(database + "-" + workload + "-" + canary + (verification == Verification.OFF ? "" : "-VERIFIED"));
         this.random = random;
         this.agent = Skew.agent(Skew.class, directory);
         try {
@@ -170,7 +199,7 @@ final class StressCluster implements AutoCloseable {
     }
 
     private void prepare(String... arguments) throws IOException, InterruptedException {
-        start(OUTSIDE, java(List.of(workload.option()), arguments));
+        start(OUTSIDE, java(List.of(workload.option(), verification.option()), arguments));
         assertThat(awaitUp(OUTSIDE)).as("see %s", errors(OUTSIDE)).isEqualTo("up");
         running.remove(OUTSIDE).end();
     }
@@ -259,6 +288,8 @@ final class StressCluster implements AutoCloseable {
                         List.of(
                                 "-javaagent:" + agent + "=" + aheadMillis,
                                 workload.option(),
+                                verification.option(),
+                                "-D" + VerifiedHits.SETTING + "=" + verification.share(number),
                                 "-Dhibernate.cache.concord.await-unlock=" + (number % 2 != 0)),
                         "application",
                         storeUri(number),
@@ -484,6 +515,12 @@ final class StressCluster implements AutoCloseable {
     Stream<Observation> notes() {
         int first = workload == Workload.WITH_SQL ? OUTSIDE : 1;
         return IntStream.rangeClosed(first, COUNT).boxed().map(this::notes).flatMap(ObservationLog::read);
+    }
+
+    Map<String, VerifiedHits> verifiedHits() {
+        try (Stream<Observation> all = notes()) {
+            return VerificationLog.sumByRole(all);
+        }
     }
 
     Map<Kind, Long> counts() {

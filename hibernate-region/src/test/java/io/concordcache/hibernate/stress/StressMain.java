@@ -7,6 +7,7 @@ import io.concordcache.hibernate.EarlyLocks;
 import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.FreshnessGate;
 import io.concordcache.hibernate.stress.Observation.Kind;
+import io.concordcache.hibernate.stress.StressCluster.Verification;
 import io.concordcache.raft.cluster.Skew;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.node.NodeRegistry;
@@ -44,6 +45,7 @@ import org.hibernate.stat.Statistics;
 final class StressMain {
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
+    private static final boolean HAS_BATCHES = Verification.ofThisProcess() == Verification.WITH_BATCHES;
 
     private StressMain() {}
 
@@ -89,10 +91,11 @@ final class StressMain {
     }
 
     private static SessionFactory open(StandardServiceRegistryBuilder registry) {
-        return new MetadataSources(registry.build())
-                .addAnnotatedClass(Row.class)
-                .buildMetadata()
-                .buildSessionFactory();
+        MetadataSources sources = new MetadataSources(registry.build()).addAnnotatedClass(Row.class);
+        if (HAS_BATCHES) {
+            sources.addAnnotatedClass(BatchWorker.Gauge.class);
+        }
+        return sources.buildMetadata().buildSessionFactory();
     }
 
     private static StandardServiceRegistryBuilder cachedDatabase(String url, CacheStore store) {
@@ -131,6 +134,9 @@ final class StressMain {
                     session.createNativeMutationQuery("insert into stress_number values (" + row + ", 0)")
                             .executeUpdate();
                 }
+                if (HAS_BATCHES) {
+                    BatchWorker.insertRows(session);
+                }
             });
         }
         if (hasTriggers) {
@@ -168,6 +174,12 @@ final class StressMain {
         System.out.println("up " + System.currentTimeMillis());
         for (int i = 0; i < threads; i++) {
             start(new StressWorker(factory, notes, rows, new Random(seed + i), pauseNanos), "application-" + i);
+        }
+        if (HAS_BATCHES) {
+            start(new BatchWorker(factory, new Random(seed + threads)), "batches");
+        }
+        if (Verification.ofThisProcess() != Verification.OFF) {
+            start(new VerificationLog(factory, notes), "verification-log");
         }
         Statistics seen = factory.getStatistics();
         readCommands(Map.of("report", () -> report(seen, notes)));

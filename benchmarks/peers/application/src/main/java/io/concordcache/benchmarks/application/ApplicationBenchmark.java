@@ -38,6 +38,7 @@ import picocli.CommandLine.Option;
         footer = {
             "  benchmarks/run --application --smoke",
             "  benchmarks/run --application --columns none,client --phases warm,cold",
+            "  benchmarks/run --application --verify     measures the cost of verifying hits",
             "  benchmarks/run --application --ordinary   counts the SQL of an ordinary model",
             "  benchmarks/run --page application         also updates the documentation"
         })
