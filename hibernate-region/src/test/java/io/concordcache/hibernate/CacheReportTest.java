@@ -185,6 +185,25 @@ class CacheReportTest {
         eventually(() -> assertThat(find(app, Price.class).misses()).isEqualTo(Map.of("locked", 1L)));
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void namesAHiddenWriterAndAMappingThatClears(Node node) {
+        SessionFactory app = open(node, Map.of("verify", "100%"));
+        for (int i = 0; i < 3; i++) {
+            assertMiss(app, Invoice.class, () -> charge(app), "cleared-subquery");
+        }
+        warm(app, Price.class);
+        try (SessionFactory hidden = database.open(
+                Map.of("hibernate.cache.use_second_level_cache", "false", "hibernate.cache.use_query_cache", "false"),
+                Price.class)) {
+            raisePrices(hidden);
+        }
+        find(app, Price.class);
+
+        eventually(() -> assertThat(CacheReport.of(app).toString())
+                .containsSubsequence("Price:", "wrong 1", "plain SQL", "Invoice:", "clears: subquery", "in a column"));
+    }
+
     @Test
     void namesBypassesOtherMappingsOutdatedQueriesAndOutages() {
         try (OutageStore store = new OutageStore(Stores.local(System::currentTimeMillis))) {

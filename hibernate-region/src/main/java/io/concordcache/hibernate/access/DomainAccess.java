@@ -221,7 +221,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             return null;
         }
         if (!allowsHit(session, (RegionKey) key)) {
-            counters.miss(MissReason.BYPASSED_UNSAFE_HIT);
+            counters.miss(Callers.isPersist() ? MissReason.ABSENT : MissReason.BYPASSED_UNSAFE_HIT);
             return null;
         }
         Object value = DomainReader.read(this, session, (RegionKey) key);
