@@ -141,7 +141,7 @@ public final class HitVerifier implements HitSampler {
 
     private boolean isEncodedAs(Object value, Sample sample) {
         Hit hit = sample.hit();
-        return sample.entry().value().equals(context.values().write(hit.region().getName(), hit.tag(), value));
+        return Objects.equals(sample.entry().value(), context.values().write(hit.region().getName(), hit.tag(), value));
     }
 
     @Override

@@ -48,8 +48,8 @@ record ResultComparison(String sql, Match ofNull, Match ofOtherCounts) {
         QueryCacheInternals.Columns one = QueryCacheInternals.Columns.of(cached);
         QueryCacheInternals.Columns other = QueryCacheInternals.Columns.of(loaded);
         return one == null || other == null
-                ? one == null && other == null
-                : Arrays.equals(one.names(), other.names()) && Arrays.equals(one.indexes(), other.indexes());
+                ? (one == null && other == null)
+                : (Arrays.equals(one.names(), other.names()) && Arrays.equals(one.indexes(), other.indexes()));
     }
 
     private static List<Object[]> rowsOf(List<Object> items) {
