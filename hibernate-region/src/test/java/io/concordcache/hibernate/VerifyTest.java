@@ -16,12 +16,16 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RoleUse;
 import io.concordcache.raft.store.RoleUses;
 import jakarta.persistence.AttributeConverter;
+import jakarta.persistence.CacheStoreMode;
 import jakarta.persistence.Convert;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityGraph;
 import jakarta.persistence.Id;
+import jakarta.persistence.JoinColumn;
 import jakarta.persistence.MapKeyColumn;
+import jakarta.persistence.OneToMany;
+import jakarta.persistence.OrderBy;
 import jakarta.persistence.OrderColumn;
 import java.io.IOException;
 import java.sql.Connection;
@@ -64,9 +68,18 @@ class VerifyTest {
     private CacheStore store;
     private SessionFactory factory;
 
-    /** Has no {@code equals}. */
     static final class Secret {
         String text = "secret";
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Secret that && text.equals(that.text);
+        }
+
+        @Override
+        public int hashCode() {
+            return text.hashCode();
+        }
     }
 
     /** Never writes a value in the same way twice, like encryption. */
@@ -102,6 +115,12 @@ class VerifyTest {
         @OrderColumn(name = "place")
         @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
         List<String> steps = new ArrayList<>(List.of("left", "right"));
+
+        @OneToMany
+        @JoinColumn(name = "vault")
+        @OrderBy("name")
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        List<Item> items = new ArrayList<>();
     }
 
     @Entity(name = "Dice")
@@ -218,6 +237,7 @@ class VerifyTest {
                 "null");
         assertFoundOnce(VerifyTest::notes, "update Order_notes set notes = 'first'", "[first, first]");
         assertFoundOnce(VerifyTest::notes, "delete from Order_notes", "[]");
+        factory.getCache().evict(Order.class, 2L);
         assertFoundOnce(
                 VerifyTest::byNumber,
                 "update purchase set number = 'A-0' where id = 1; update purchase set number = 'A-1' where id = 2",
@@ -336,11 +356,11 @@ class VerifyTest {
             assertThat(name(session)).isEqualTo("own");
         });
         factory.inTransaction(session -> {
-            session.setCacheMode(CacheMode.GET);
+            session.setProperty("jakarta.persistence.cache.storeMode", CacheStoreMode.BYPASS);
             assertThat(name(session)).isEqualTo("own");
         });
         for (Function<Session, ?> read : List.<Function<Session, ?>>of(
-                query("select name from Item limit 1"), query("select rand() from Item"), session -> session.find(Dice.class, 1L).roll)) {
+                query("select name from Item order by color limit 1"), query("select rand() from Item"), session -> session.find(Dice.class, 1L).roll)) {
             warm(read);
             String before = read(read);
             sql("update Item set name = name || '!'");
@@ -357,6 +377,27 @@ class VerifyTest {
         sql("update Order_notes set notes = case notes when 'first' then 'second' else 'first' end; update Item set id = 3 - id");
         assertThat(read(VerifyTest::notes)).isEqualTo("[first, second]");
         assertThat(read(tied)).isEqualTo("[rice, tea]");
+    }
+
+    @Test
+    void joinedElementsAreComparedAndSoIsTheirOrderUnlessTheyAreTied() {
+        open(local, Map.of());
+        sql("update Item set vault = 1");
+        Function<Session, ?> first = session -> session.find(Vault.class, 1L).items.get(0).id;
+        warm(first);
+        assertThat(read(first)).isEqualTo("2");
+        sql("update Item set name = 'tea'");
+        assertThat(read(first)).isEqualTo("1");
+        assertThat(wrongRoles()).containsExactly(Item.class.getName());
+        factory.getCache().evictCollectionData();
+        warm(first);
+        sql("update Item set name = 'oil' where id = 2");
+        assertThat(read(first)).isEqualTo("2");
+        assertThat(wrongRoles()).contains(Vault.class.getName() + ".items");
+    }
+
+    private List<String> wrongRoles() {
+        return RoleUses.of(store).now().stream().filter(use -> use.wrongHits() > 0).map(RoleUse::role).toList();
     }
 
     @Test

@@ -238,7 +238,11 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
     public final boolean sample(SharedSessionContractImplementor session, RegionKey key) {
         return sampler != null
                 && sampler.isDue()
-                && sampler.sample(session, new HitSampler.Hit(region, counters, key.bytes(), tag.get()), role, key);
+                && sampler.sample(session, placeOf(key), role, key);
+    }
+
+    private HitSampler.Hit placeOf(RegionKey key) {
+        return new HitSampler.Hit(region, counters, key.bytes(), tag.get());
     }
 
     /** Receives a hit, or a trusted load. */
@@ -330,7 +334,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     /** Compares a load with a sampled hit, if there is one. Returns false if the load must not be stored. */
     private boolean verify(SharedSessionContractImplementor session, RegionKey key, @Nullable Object value) {
-        return sampler == null || sampler.onLoad(session, role, key, value);
+        return sampler == null || sampler.onLoad(session, placeOf(key), role, key, value);
     }
 
     /** @param value null if it is not trusted */

@@ -55,6 +55,9 @@ public final class DomainReader {
             role.counters().miss(starting == null ? MissReason.BYPASSED_COST : MissReason.BYPASSED_FETCH_PLAN);
             return null;
         }
+        if (isNaturalId(key) && region.context().isTrial() && Callers.isNaturalIdOffer()) {
+            return value; // not counted, because the trial itself causes most of these checks
+        }
         role.counters().hit(!TransactionSync.of(session).reads().takeArrival(region, key.bytes()) && isLocal);
         if (role.sample(session, key)) {
             if (starting != null) {

@@ -29,7 +29,7 @@ public interface HitSampler {
      * @param value null if it is not trusted
      */
     boolean onLoad(
-            SharedSessionContractImplementor session, Role role, RegionKey key, @Nullable Object value);
+            SharedSessionContractImplementor session, Hit place, Role role, RegionKey key, @Nullable Object value);
 
     /** The same for the result of the running query. */
     boolean onResultLoad(SharedSessionContractImplementor session, Object result);

@@ -19,6 +19,7 @@ import java.util.TimeZone;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.hibernate.cache.spi.QueryResultsRegion;
+import org.hibernate.cache.spi.TimestampsRegion;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 
@@ -153,9 +154,10 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
 
     private static boolean isUpToDate(
             Object result, SessionReads.Query query, SharedSessionContractImplementor session) {
-        return session.getFactory()
-                .getCache()
-                .getTimestampsCache()
-                .isUpToDate(TimestampsRegionImpl.tablesOf(query), QueryCacheInternals.timestamp(result), session);
+        // Hibernate's own check would nest its events for cache reads.
+        TimestampsRegion timestamps = session.getFactory().getCache().getTimestampsCache().getRegion();
+        long loaded = QueryCacheInternals.timestamp(result);
+        return TimestampsRegionImpl.tablesOf(query).stream()
+                .allMatch(space -> timestamps.getFromCache(space, session) instanceof Long changed && changed < loaded);
     }
 }

@@ -45,6 +45,11 @@ public interface RegionContext {
     @Nullable
     HitSampler sampler();
 
+    /** Returns whether all hits are verified. */
+    default boolean isTrial() {
+        return settings().verify().isTrial();
+    }
+
     /** Logs a message once for the session factory. Its text must not depend on data. */
     void warnOnce(String message);
 

@@ -65,8 +65,11 @@ final class FindingReporter {
         sample.evict();
         sample.hit().counters().verifiedHit();
         sample.hit().counters().wrongHit();
+        String remedy = sample.subject().readers().isEmpty()
+                ? "Declare its tables with addSynchronizedEntityClass"
+                : "Look for a writer that bypasses this cache";
         return "Wrong cache hit of " + sample.subject().describe(sample.hit().region()) + ": " + finding.difference()
-                + ". The entry was evicted. Look for a writer that bypasses this cache (see docs/verify.md)";
+                + ". The entry was evicted. " + remedy + " (see docs/verify.md)";
     }
 
     private void log(Sample sample, String message) {

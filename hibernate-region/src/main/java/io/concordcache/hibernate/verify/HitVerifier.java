@@ -18,6 +18,7 @@ import io.concordcache.raft.log.Log;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -71,7 +72,9 @@ public final class HitVerifier implements HitSampler {
                 || (wanted != null && !wanted.isSubclassEntityName(StateComparison.entryOf(wanted, sample.value()).getSubclass()))) {
             return settings.isTrial();
         }
-        SessionSamples.of(session).add(role, sample);
+        CollectionPersister collection = key.collection();
+        ElementOrder order = collection == null ? null : new ElementOrder(session, collection);
+        SessionSamples.of(session).add(role, sample, order != null && order.willLoadAll(sample.value()) ? order : null);
         return true;
     }
 
@@ -94,13 +97,18 @@ public final class HitVerifier implements HitSampler {
 
     /** Returns null if the session's next statement cannot prove the entry wrong. */
     private @Nullable Sample take(SharedSessionContractImplementor session, Hit hit, Sample.Subject subject) {
+        return take(session, hit, subject, TransactionSync.of(session).view()::showsLatestCommits);
+    }
+
+    private @Nullable Sample take(
+            SharedSessionContractImplementor session, Hit hit, Sample.Subject subject, BooleanSupplier showsNewerEntries) {
         TransactionSync transaction = TransactionSync.of(session);
         Entry entry = transaction.readsOnlyCommits() ? hit.region().entry(hit.key()) : null;
         Object value = entry == null ? null : context.values().read(hit.region().getName(), hit.tag(), entry.value());
         if (entry == null || value == null) {
             return null;
         }
-        boolean isShown = entry.version() < transaction.getCachingTimestamp() || transaction.view().showsLatestCommits();
+        boolean isShown = entry.version() < transaction.getCachingTimestamp() || showsNewerEntries.getAsBoolean();
         Sample sample = new Sample(hit, subject, entry, value, isShown);
         return sample.isComparableIn(transaction) ? sample : null;
     }
@@ -114,29 +122,61 @@ public final class HitVerifier implements HitSampler {
     }
 
     @Override
-    public boolean onLoad(SharedSessionContractImplementor session, Role role, RegionKey key, @Nullable Object value) {
+    public boolean onLoad(SharedSessionContractImplementor session, Hit place, Role role, RegionKey key, @Nullable Object value) {
         SessionSamples samples = SessionSamples.of(session);
-        Waiting waiting = samples.take(role, key.bytes());
+        Waiting sampled = samples.take(role, key.bytes());
+        Waiting waiting = sampled == null && settings.isTrial() ? sampleJoined(session, place, role, key) : sampled;
         if (waiting == null || value == null || !offersPlainLoads(session)) {
             return true;
         }
-        Execution source = samples.running();
+        Execution running = samples.running();
         CollectionPersister collection = key.collection();
-        if ((source == null || source.number < waiting.number())
+        // Hibernate completes an empty collection after its statement.
+        boolean hasEnded = (running == null || running.number < waiting.number())
                 && collection != null
-                && StateComparison.elementsOf(collection, value).length == 0) {
-            source = samples.ended(); // Hibernate completes an empty collection after its statement
-        }
+                && StateComparison.elementsOf(collection, value).length == 0;
+        Execution source = hasEnded ? samples.ended() : running;
         if (source == null || !source.follows(waiting)) {
             return true;
         }
         Sample sample = waiting.sample();
         Finding finding = judge(session, sample, source, () -> isEncodedAs(value, sample)
                 ? Finding.SAME
-                : new StateComparison(session, context.values().marshaller()).compare(key, sample.value(), value));
+                : compare(session, waiting, source, key, value));
         reporter.report(sample, finding, samples);
         // A watched entry must keep its version until the next poll has had its chance.
         return finding.match() == Match.UNKNOWN || (finding.match() == Match.DIFFERENT && !reporter.isWatched(sample));
+    }
+
+    /**
+     * Samples what the loader of another sample has joined, and what that hit would have read from the cache. An entry that precedes the
+     * transaction also precedes the statement.
+     */
+    private @Nullable Waiting sampleJoined(SharedSessionContractImplementor session, Hit place, Role role, RegionKey key) {
+        Execution running = SessionSamples.of(session).running();
+        if (running == null
+                || !running.replacesHit
+                || role.kind() == Role.Kind.NATURAL_ID
+                || !context.freshness().allows(role, session.getTenantIdentifierValue() != null)) {
+            return null;
+        }
+        Sample sample = take(session, place, new Sample.State(role, key, session.getTenantIdentifier()), () -> false);
+        if (sample == null) {
+            return null;
+        }
+        place.counters().hit(true);
+        return new Waiting(0, sample, null);
+    }
+
+    private Finding compare(SharedSessionContractImplementor session, Waiting waiting, Execution source, RegionKey key, Object loaded) {
+        Object cached = waiting.sample().value();
+        Finding finding = new StateComparison(session, context.values().marshaller()).compare(key, cached, loaded);
+        ElementOrder order = waiting.order();
+        // A load in between may have given the session other state of an element.
+        boolean isOnlyLoad = source.number == waiting.number() + 1;
+        return finding.match() == Match.UNKNOWN && order != null && isOnlyLoad && order.isWrong(source.statement, cached, loaded)
+                ? new Finding(Match.DIFFERENT, "the order of the elements differs")
+                : finding;
     }
 
     private boolean isEncodedAs(Object value, Sample sample) {

@@ -49,7 +49,7 @@ record Sample(HitSampler.Hit hit, Subject subject, Entry entry, Object value, bo
         /** Omits the SQL, which may contain literals. */
         @Override
         public String describe(BaseRegion region) {
-            return "a query on " + new TreeSet<>(spaces) + " in region " + region.getName();
+            return (spaces.isEmpty() ? "a native query without tables" : "a query on " + new TreeSet<>(spaces)) + " in region " + region.getName();
         }
 
         @Override

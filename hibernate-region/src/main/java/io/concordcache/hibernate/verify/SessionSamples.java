@@ -19,7 +19,8 @@ final class SessionSamples implements SessionReads.Samples {
     /** Some samples are never followed by a load. */
     private static final int MAX_WAITING = 1000;
 
-    record Waiting(long number, Sample sample) {}
+    /** @param order null unless the next statement can tell whether a collection's order is wrong */
+    record Waiting(long number, Sample sample, @Nullable ElementOrder order) {}
 
     private record Key(Role role, Bytes bytes) {}
 
@@ -28,6 +29,9 @@ final class SessionSamples implements SessionReads.Samples {
         final long number;
         final JdbcOperationQuery statement;
         final QueryOptions options;
+
+        /** Whether it directly follows a sample of an entity, a collection or a natural id. */
+        boolean replacesHit;
 
         /** The statement's own cached result, if that was sampled. */
         @Nullable
@@ -65,6 +69,7 @@ final class SessionSamples implements SessionReads.Samples {
 
     private final Map<Key, Waiting> waiting = new LinkedHashMap<>();
     private long lastNumber;
+    private long lastSampleNumber = -1;
     private @Nullable Execution running;
     private @Nullable Execution ended;
     private @Nullable String failure;
@@ -81,6 +86,7 @@ final class SessionSamples implements SessionReads.Samples {
     Runnable begin(JdbcOperationQuery statement, QueryOptions options) {
         Execution outer = running;
         Execution started = new Execution(nextNumber(), statement, options);
+        started.replacesHit = started.number == lastSampleNumber + 1;
         running = started;
         return () -> {
             running = outer;
@@ -98,11 +104,12 @@ final class SessionSamples implements SessionReads.Samples {
         return ended;
     }
 
-    void add(Role role, Sample sample) {
+    void add(Role role, Sample sample, @Nullable ElementOrder order) {
         if (waiting.size() >= MAX_WAITING) {
             waiting.remove(waiting.keySet().iterator().next());
         }
-        waiting.put(new Key(role, sample.hit().key()), new Waiting(nextNumber(), sample));
+        lastSampleNumber = nextNumber();
+        waiting.put(new Key(role, sample.hit().key()), new Waiting(lastSampleNumber, sample, order));
     }
 
     boolean contains(Role role, Bytes key) {
