@@ -32,7 +32,8 @@ final class UsageRoutes {
                 new TreeMap<>(Comparator.comparing(RoleUse::cacheName).thenComparing(RoleUse::role));
         if (store.admin() instanceof MemberUsage.Source source) {
             source.usage().forEach((member, usage) -> {
-                members.add(Json.object("id", member, "caches", usage == null ? null : caches(usage.caches(), request)));
+                members.add(
+                        Json.object("id", member, "caches", usage == null ? null : caches(usage.caches(), request)));
                 if (usage != null) {
                     usage.caches().forEach((cache, reads) -> caches.merge(cache, reads, ReadCounts::plus));
                     usage.roles().forEach(use -> roles.merge(use, use, RoleUse::plus));

@@ -67,9 +67,8 @@ class UsageIT {
     }
 
     private static void awaitUsage(AdminPortFixture port, int regionUsers, int hits, int misses) {
-        String caches =
-                "{'caches':[{'cache':'%s','hits':%s,'misses':%s},{'cache':'orders','hits':%s,'misses':%s}]"
-                        .formatted(REGION, 3 * regionUsers, 4 * regionUsers, hits, misses);
+        String caches = "{'caches':[{'cache':'%s','hits':%s,'misses':%s},{'cache':'orders','hits':%s,'misses':%s}]"
+                .formatted(REGION, 3 * regionUsers, 4 * regionUsers, hits, misses);
         String role = "'role':'Item','hits':%s,'misses':{'locked':%s},'verifiedHits':%s,'wrongHits':%s,'remedy':'"
                 .formatted(3 * regionUsers, 4 * regionUsers, 2 * regionUsers, regionUsers);
         await().atMost(Duration.ofSeconds(30))
@@ -127,10 +126,12 @@ class UsageIT {
             useRegion(port.store());
 
             assertThat(port.get("/v1/usage").status()).isEqualTo(401);
-            assertThat(port.get("/v1/usage", "Authorization", "Bearer item-token").body())
+            assertThat(port.get("/v1/usage", "Authorization", "Bearer item-token")
+                            .body())
                     .contains("\"wrongHits\":1")
                     .doesNotContain("orders");
-            assertThat(port.get("/v1/usage", "Authorization", "Bearer orders-token").body())
+            assertThat(port.get("/v1/usage", "Authorization", "Bearer orders-token")
+                            .body())
                     .contains("orders")
                     .doesNotContain("Item");
         }

@@ -111,7 +111,10 @@ final class SessionFactoryCache implements RegionContext {
                 this::warnOnce);
         keys = new KeyCodec(values::keyMarshaller);
         verifier = settings.verify().isEnabled()
-                ? new HitVerifier(this, settings.verify(), () -> ThreadLocalRandom.current().nextDouble())
+                ? new HitVerifier(
+                        this,
+                        settings.verify(),
+                        () -> ThreadLocalRandom.current().nextDouble())
                 : null;
         StatementListener locking = new StatementInvalidator(this);
         invalidator = verifier == null ? locking : new StatementTracker(locking, verifier);
@@ -158,7 +161,9 @@ final class SessionFactoryCache implements RegionContext {
         settings().checkTables(mapping().graph().tables());
         mapping().limitations().warnings().forEach(LOG::warn);
         if (settings.verify().isTrial()) {
-            LOG.info("{}verify is 100%: the cache is filled and checked, but all answers come from the database", RegionSettings.PREFIX);
+            LOG.info(
+                    "{}verify is 100%: the cache is filled and checked, but all answers come from the database",
+                    RegionSettings.PREFIX);
         }
         LoadListenerAdapter.install(sessionFactory(), (event, type, loader) -> {
             Runnable load = () -> PlannedFind.aroundLoad(event, type, loader);

@@ -120,14 +120,16 @@ class CacheReportTest {
         settings.forEach((name, value) -> all.put("hibernate.cache.concord." + name, value));
         SessionFactory factory = database.open(all, Invoice.class, Charge.class, Price.class);
         if (factories.isEmpty()) {
-            factory.inTransaction(session -> Stream.of(new Invoice(), new Charge(), new Price()).forEach(session::persist));
+            factory.inTransaction(session ->
+                    Stream.of(new Invoice(), new Charge(), new Price()).forEach(session::persist));
         }
         factories.push(factory);
         return factory;
     }
 
     private static DomainAccess access(SessionFactory factory, Class<?> type) {
-        return DomainAccess.of(factory.unwrap(SessionFactoryImplementor.class), new Role(Role.Kind.ENTITY, type.getName()));
+        return DomainAccess.of(
+                factory.unwrap(SessionFactoryImplementor.class), new Role(Role.Kind.ENTITY, type.getName()));
     }
 
     private static RoleUse use(SessionFactory factory, Class<?> type) {
@@ -164,14 +166,17 @@ class CacheReportTest {
     }
 
     private static void raisePrices(SessionFactory factory) {
-        factory.inTransaction(session -> session.createMutationQuery("update Price set amount = amount + 1").executeUpdate());
+        factory.inTransaction(session -> session.createMutationQuery("update Price set amount = amount + 1")
+                .executeUpdate());
     }
 
     @ParameterizedTest
     @EnumSource
     void tellsClearsLocksAndEvictionsApart(Node node) {
         SessionFactory app = open(node, Map.of());
-        CacheStore elsewhere = node == Node.SINGLE ? access(app, Price.class).region().context().store().store() : member(1);
+        CacheStore elsewhere = node == Node.SINGLE
+                ? access(app, Price.class).region().context().store().store()
+                : member(1);
         SessionFactory other = open(Map.of("store", elsewhere));
 
         assertMiss(app, Invoice.class, () -> charge(other), "cleared-subquery");
@@ -209,9 +214,11 @@ class CacheReportTest {
         try (OutageStore store = new OutageStore(Stores.local(System::currentTimeMillis))) {
             SessionFactory app = open(Map.of("store", store));
             warm(app, Price.class);
-            assertThat(find(open(Map.of("store", store, "invalidate-only", "true")), Price.class).misses())
+            assertThat(find(open(Map.of("store", store, "invalidate-only", "true")), Price.class)
+                            .misses())
                     .containsOnlyKeys("bypassed-invalidate-only");
-            assertThat(find(open(Map.of("store", store, "namespace", "next")), Price.class).misses())
+            assertThat(find(open(Map.of("store", store, "namespace", "next")), Price.class)
+                            .misses())
                     .containsOnlyKeys("other-mapping");
 
             for (int i = 0; i < 2; i++) {

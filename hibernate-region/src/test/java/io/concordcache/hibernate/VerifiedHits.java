@@ -13,13 +13,17 @@ public record VerifiedHits(long verified, long wrong) {
     public static final VerifiedHits NONE = new VerifiedHits(0, 0);
 
     public static VerifiedHits of(List<SessionFactory> factories) {
-        return factories.stream().flatMap(each -> byRole(each).values().stream()).reduce(NONE, VerifiedHits::plus);
+        return factories.stream()
+                .flatMap(each -> byRole(each).values().stream())
+                .reduce(NONE, VerifiedHits::plus);
     }
 
     public static Map<String, VerifiedHits> byRole(SessionFactory factory) {
         return CacheReport.of(factory).roles().stream()
                 .collect(Collectors.toMap(
-                        RoleUse::role, use -> new VerifiedHits(use.verifiedHits(), use.wrongHits()), VerifiedHits::plus));
+                        RoleUse::role,
+                        use -> new VerifiedHits(use.verifiedHits(), use.wrongHits()),
+                        VerifiedHits::plus));
     }
 
     public VerifiedHits plus(VerifiedHits other) {

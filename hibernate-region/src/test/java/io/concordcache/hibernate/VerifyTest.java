@@ -140,11 +140,16 @@ class VerifyTest {
         store = on;
         database = new Databases();
         Map<String, Object> settings = new HashMap<>(Map.of(
-                "hibernate.cache.region.factory_class", "concord",
-                "hibernate.cache.region_prefix", UUID.randomUUID().toString(),
-                PREFIX + "store", on,
-                PREFIX + "read-timeout", "10s",
-                PREFIX + "verify", "100%"));
+                "hibernate.cache.region.factory_class",
+                "concord",
+                "hibernate.cache.region_prefix",
+                UUID.randomUUID().toString(),
+                PREFIX + "store",
+                on,
+                PREFIX + "read-timeout",
+                "10s",
+                PREFIX + "verify",
+                "100%"));
         settings.put("hibernate.session_factory.statement_inspector", (StatementInspector) sql -> {
             Optional.ofNullable(beforeSql.getAndSet(null)).ifPresent(Runnable::run);
             return sql;
@@ -154,7 +159,14 @@ class VerifyTest {
         factory.inTransaction(session -> {
             Order order = new Order(1, "A-1");
             order.notes.addAll(List.of("first", "second"));
-            List.of(order, new Order(2, "A-2"), new Item(1, "tea"), new Item(2, "rice"), new VersionedItem(1, "tea"), new Vault(), new Dice())
+            List.of(
+                            order,
+                            new Order(2, "A-2"),
+                            new Item(1, "tea"),
+                            new Item(2, "rice"),
+                            new VersionedItem(1, "tea"),
+                            new Vault(),
+                            new Dice())
                     .forEach(session::persist);
         });
     }
@@ -222,7 +234,8 @@ class VerifyTest {
     }
 
     private static Function<Session, ?> query(String hql) {
-        return session -> session.createQuery(hql, Object.class).setCacheable(true).list();
+        return session ->
+                session.createQuery(hql, Object.class).setCacheable(true).list();
     }
 
     private void assertEachKindIsFound(CacheStore on, Map<String, ?> settings) {
@@ -230,9 +243,15 @@ class VerifyTest {
         assertFoundOnce(VerifyTest::name, "update Item set name = 'mate' where id = 1", "mate");
         assertFoundOnce(VerifyTest::name, "delete from Item where id = 1", "null");
         assertFoundOnce(
-                session -> session.find(VersionedItem.class, 1L).name, "update VersionedItem set name = 'mate', version = 1", "mate");
+                session -> session.find(VersionedItem.class, 1L).name,
+                "update VersionedItem set name = 'mate', version = 1",
+                "mate");
         assertFoundOnce(
-                session -> session.createQuery("from VersionedItem", VersionedItem.class).setCacheable(true).list().get(0).name,
+                session -> session.createQuery("from VersionedItem", VersionedItem.class)
+                        .setCacheable(true)
+                        .list()
+                        .get(0)
+                        .name,
                 "update VersionedItem set name = null, version = 2",
                 "null");
         assertFoundOnce(VerifyTest::notes, "update Order_notes set notes = 'first'", "[first, first]");
@@ -243,10 +262,13 @@ class VerifyTest {
                 "update purchase set number = 'A-0' where id = 1; update purchase set number = 'A-1' where id = 2",
                 "2");
         assertFoundOnce(VerifyTest::byNumber, "delete from purchase where id = 2", "null");
-        assertFoundOnce(query("select name from Item"), "insert into Item (id, name) values (3, 'rice')", "[rice, rice]");
+        assertFoundOnce(
+                query("select name from Item"), "insert into Item (id, name) values (3, 'rice')", "[rice, rice]");
         assertFoundOnce(query("select name from Item order by id limit 1"), "update Item set name = 'oil'", "[oil]");
         assertFoundOnce(
-                session -> session.createNativeQuery("select name from Item", String.class).setCacheable(true).list(),
+                session -> session.createNativeQuery("select name from Item", String.class)
+                        .setCacheable(true)
+                        .list(),
                 "delete from Item",
                 "[]");
         factory.close();
@@ -265,17 +287,25 @@ class VerifyTest {
 
     @Test
     void otherLoadersAndLayoutsHideNothing() {
-        assertEachKindIsFound(local, Map.of(
-                "hibernate.default_batch_fetch_size", "8",
-                "hibernate.cache.use_minimal_puts", "true",
-                "hibernate.cache.use_structured_entries", "true"));
+        assertEachKindIsFound(
+                local,
+                Map.of(
+                        "hibernate.default_batch_fetch_size", "8",
+                        "hibernate.cache.use_minimal_puts", "true",
+                        "hibernate.cache.use_structured_entries", "true"));
     }
 
     @Test
     void mapsListsGraphsAndMultipleIdsAreCompared() {
         open(local, Map.of());
-        assertFoundOnce(session -> session.find(Vault.class, 1L).codes.get("back"), "update Vault_codes set codes = 3 - codes", "1");
-        assertFoundOnce(session -> session.find(Vault.class, 1L).steps.get(0), "update Vault_steps set place = 1 - place", "right");
+        assertFoundOnce(
+                session -> session.find(Vault.class, 1L).codes.get("back"),
+                "update Vault_codes set codes = 3 - codes",
+                "1");
+        assertFoundOnce(
+                session -> session.find(Vault.class, 1L).steps.get(0),
+                "update Vault_steps set place = 1 - place",
+                "right");
         assertFoundOnce(
                 session -> {
                     EntityGraph<Order> graph = session.createEntityGraph(Order.class);
@@ -290,7 +320,11 @@ class VerifyTest {
 
     @SuppressWarnings({"deprecation", "removal"}) // Hibernate 6.6 has no findMultiple
     private static String secondOfTwo(Session session) {
-        return session.byMultipleIds(Item.class).with(CacheMode.NORMAL).multiLoad(1L, 2L).get(1).name;
+        return session.byMultipleIds(Item.class)
+                .with(CacheMode.NORMAL)
+                .multiLoad(1L, 2L)
+                .get(1)
+                .name;
     }
 
     @Test
@@ -310,10 +344,13 @@ class VerifyTest {
     @Test
     void aTestSuiteGetsAnException() {
         open(local, Map.of(PREFIX + "on-wrong-hit", "throw"));
-        for (Function<Session, ?> read : List.<Function<Session, ?>>of(VerifyTest::name, query("select name from Item"))) {
+        for (Function<Session, ?> read :
+                List.<Function<Session, ?>>of(VerifyTest::name, query("select name from Item"))) {
             warm(read);
             sql("update Item set name = name || '!'");
-            assertThatThrownBy(() -> read(read)).isInstanceOf(CacheException.class).hasMessageContaining("Wrong cache hit");
+            assertThatThrownBy(() -> read(read))
+                    .isInstanceOf(CacheException.class)
+                    .hasMessageContaining("Wrong cache hit");
             assertThat(read(read)).contains("tea!");
         }
     }
@@ -360,7 +397,9 @@ class VerifyTest {
             assertThat(name(session)).isEqualTo("own");
         });
         for (Function<Session, ?> read : List.<Function<Session, ?>>of(
-                query("select name from Item order by color limit 1"), query("select rand() from Item"), session -> session.find(Dice.class, 1L).roll)) {
+                query("select name from Item order by color limit 1"),
+                query("select rand() from Item"),
+                session -> session.find(Dice.class, 1L).roll)) {
             warm(read);
             String before = read(read);
             sql("update Item set name = name || '!'");
@@ -374,7 +413,8 @@ class VerifyTest {
         Function<Session, ?> tied = query("select name from Item order by color");
         warm(VerifyTest::notes);
         warm(tied);
-        sql("update Order_notes set notes = case notes when 'first' then 'second' else 'first' end; update Item set id = 3 - id");
+        sql(
+                "update Order_notes set notes = case notes when 'first' then 'second' else 'first' end; update Item set id = 3 - id");
         assertThat(read(VerifyTest::notes)).isEqualTo("[first, second]");
         assertThat(read(tied)).isEqualTo("[rice, tea]");
     }
@@ -383,7 +423,8 @@ class VerifyTest {
     void joinedElementsAreComparedAndSoIsTheirOrderUnlessTheyAreTied() {
         open(local, Map.of());
         sql("update Item set vault = 1");
-        Function<Session, ?> first = session -> session.find(Vault.class, 1L).items.get(0).id;
+        Function<Session, ?> first =
+                session -> session.find(Vault.class, 1L).items.get(0).id;
         warm(first);
         assertThat(read(first)).isEqualTo("2");
         sql("update Item set name = 'tea'");
@@ -397,7 +438,10 @@ class VerifyTest {
     }
 
     private List<String> wrongRoles() {
-        return RoleUses.of(store).now().stream().filter(use -> use.wrongHits() > 0).map(RoleUse::role).toList();
+        return RoleUses.of(store).now().stream()
+                .filter(use -> use.wrongHits() > 0)
+                .map(RoleUse::role)
+                .toList();
     }
 
     @Test
@@ -411,9 +455,12 @@ class VerifyTest {
     @Test
     void aShareNeedsItsUnit() {
         for (String share : List.of("1", "0.1", "101%", "-1%", "NaN%", "true", "")) {
-            assertThatThrownBy(() -> RegionSettings.of(Map.of(PREFIX + "verify", share))).hasMessageContaining("such as 0.1%");
+            assertThatThrownBy(() -> RegionSettings.of(Map.of(PREFIX + "verify", share)))
+                    .hasMessageContaining("such as 0.1%");
         }
-        assertThat(RegionSettings.of(Map.of(PREFIX + "verify", "0.1%")).verify().share()).isEqualTo(0.001);
-        assertThat(RegionSettings.of(Map.of(PREFIX + "verify", "off")).verify().isEnabled()).isFalse();
+        assertThat(RegionSettings.of(Map.of(PREFIX + "verify", "0.1%")).verify().share())
+                .isEqualTo(0.001);
+        assertThat(RegionSettings.of(Map.of(PREFIX + "verify", "off")).verify().isEnabled())
+                .isFalse();
     }
 }

@@ -26,7 +26,8 @@ class CacheReportEndpoint {
     public Map<String, Object> report() {
         Map<String, Object> factories = new TreeMap<>();
         beans.getBeansOfType(EntityManagerFactory.class, false, true)
-                .forEach((name, factory) -> reportOf(factory).ifPresent(report -> factories.put(name, describe(report))));
+                .forEach((name, factory) ->
+                        reportOf(factory).ifPresent(report -> factories.put(name, describe(report))));
         return Map.of("factories", factories);
     }
 
@@ -39,7 +40,9 @@ class CacheReportEndpoint {
     }
 
     private static Map<String, Object> describe(CacheReport report) {
-        return Map.of("roles", report.roles().stream().map(role -> describe(report, role)).toList());
+        return Map.of(
+                "roles",
+                report.roles().stream().map(role -> describe(report, role)).toList());
     }
 
     private static Map<String, Object> describe(CacheReport report, RoleUse role) {

@@ -135,7 +135,13 @@ class ConsoleIT extends ConsoleFixture {
         useRegion("stock", new RegionUse(30, 0, 10, 0, 0), role);
         signIn("look-token");
         within(row("role-rows", "Stock").locator("td")).hasText(new String[] {
-            "<b>Stock</b>in stock", "30", "75.0 %", "5", "2", "7 locked3 absent", role.remedy().orElseThrow()
+            "<b>Stock</b>in stock",
+            "30",
+            "75.0 %",
+            "5",
+            "2",
+            "7 locked3 absent",
+            role.remedy().orElseThrow()
         });
     }
 
@@ -144,10 +150,12 @@ class ConsoleIT extends ConsoleFixture {
         String counted = "[{\"cache\":\"orders\",\"hits\":%d,\"misses\":0}]";
         List<String> polls = List.of(counted.formatted(9000), "null", counted.formatted(9900), counted.formatted(5));
         AtomicInteger next = new AtomicInteger();
-        page.route("**/v1/usage", route -> route.fulfill(new Route.FulfillOptions()
-                .setContentType("application/json")
-                .setBody("{\"caches\":[],\"roles\":[],\"members\":[{\"id\":\"b\",\"caches\":"
-                        + polls.get(Math.min(next.getAndIncrement(), polls.size() - 1)) + "}]}")));
+        page.route(
+                "**/v1/usage",
+                route -> route.fulfill(new Route.FulfillOptions()
+                        .setContentType("application/json")
+                        .setBody("{\"caches\":[],\"roles\":[],\"members\":[{\"id\":\"b\",\"caches\":"
+                                + polls.get(Math.min(next.getAndIncrement(), polls.size() - 1)) + "}]}")));
         signIn("look-token");
         within(page.locator("#operations polyline").nth(1))
                 .hasAttribute("points", Pattern.compile("^[\\d.]+,([\\d.]+)( [\\d.]+,\\1){2,}$"));

@@ -27,10 +27,26 @@ class PicturesIT extends ConsoleFixture {
             assertThat(id).isPositive();
             readAsClient(name, 90 - name.length(), name.length());
         }
-        useRegion("shop.Product", new RegionUse(48_210, 1_340, 412, 655, 720_000_000),
-                new RoleUse("hibernate:shop.Product", "shop.Product", 49_550, Map.of("absent", 398L, "locked", 14L), 51, 1));
-        useRegion("shop.Stock", new RegionUse(310, 520, 2_870, 4_105, 4_900_000_000L),
-                new RoleUse("hibernate:shop.Stock", "shop.Stock", 830, Map.of("cleared-bulk-statement", 2_640L, "absent", 230L), 2, 0));
+        useRegion(
+                "shop.Product",
+                new RegionUse(48_210, 1_340, 412, 655, 720_000_000),
+                new RoleUse(
+                        "hibernate:shop.Product",
+                        "shop.Product",
+                        49_550,
+                        Map.of("absent", 398L, "locked", 14L),
+                        51,
+                        1));
+        useRegion(
+                "shop.Stock",
+                new RegionUse(310, 520, 2_870, 4_105, 4_900_000_000L),
+                new RoleUse(
+                        "hibernate:shop.Stock",
+                        "shop.Stock",
+                        830,
+                        Map.of("cleared-bulk-statement", 2_640L, "absent", 230L),
+                        2,
+                        0));
         record Look(String name, ColorScheme scheme, int width, int height) {}
         for (Look look : List.of(
                 new Look("console-light", ColorScheme.LIGHT, 1280, 1000),

@@ -6,37 +6,52 @@ import org.jspecify.annotations.Nullable;
 
 /** Why a lookup in a Hibernate region was a miss. Internal to Concord; applications and other nodes see the labels. */
 public enum MissReason {
-    ABSENT("Entries were never loaded, or were evicted or invalidated one by one. If this lasts after the warm-up without writes, raise the region's bounds or TTL."),
+    ABSENT(
+            "Entries were never loaded, or were evicted or invalidated one by one. If this lasts after the warm-up without writes, raise the region's bounds or TTL."),
     LOCKED("Rows were read while they were being written. Shorten the writing transactions, or do not cache the role."),
     OUTDATED("Writes to their tables outdate the results. Cache only queries on tables that rarely change."),
-    OTHER_MAPPING("Instances with another mapping, database or namespace share the region, or its values cannot be decoded. Finish the deployment, or set hibernate.cache.region_prefix."),
+    OTHER_MAPPING(
+            "Instances with another mapping, database or namespace share the region, or its values cannot be decoded. Finish the deployment, or set hibernate.cache.region_prefix."),
     STORE_SLOW("The store did not answer in time. Check its load and the network, or raise read-timeout."),
     STORE_UNAVAILABLE("The store could not be read. Check its health and the application's log."),
-    CLEARED("The role was cleared, probably by another instance or an operator. The report of that instance names the cause."),
-    CLEARED_BULK_STATEMENT("Bulk or native statements clear the role. Change entities instead, and declare the tables of native statements."),
-    CLEARED_SUBQUERY("Writes to a table that a subquery or @Synchronize reads clear the role. Use a formula on one table, or store the result in a column."),
-    CLEARED_CASCADE("Cascades in the database clear the role. Map and cache the child table, or let Hibernate cascade."),
-    CLEARED_AMBIGUOUS_ID("Writes clear the role, because its keys have several spellings. Use an integer, a UUID or a case-sensitive collation."),
-    CLEARED_SHARED_BY_TENANTS("Writes to a table that all tenants share clear the role. If that is frequent, do not cache it."),
-    CLEARED_UNKNOWN_KEY("Writes clear the role, because no plain columns lead to its key. Join by identifiers, without formulas or custom SQL."),
+    CLEARED(
+            "The role was cleared, probably by another instance or an operator. The report of that instance names the cause."),
+    CLEARED_BULK_STATEMENT(
+            "Bulk or native statements clear the role. Change entities instead, and declare the tables of native statements."),
+    CLEARED_SUBQUERY(
+            "Writes to a table that a subquery or @Synchronize reads clear the role. Use a formula on one table, or store the result in a column."),
+    CLEARED_CASCADE(
+            "Cascades in the database clear the role. Map and cache the child table, or let Hibernate cascade."),
+    CLEARED_AMBIGUOUS_ID(
+            "Writes clear the role, because its keys have several spellings. Use an integer, a UUID or a case-sensitive collation."),
+    CLEARED_SHARED_BY_TENANTS(
+            "Writes to a table that all tenants share clear the role. If that is frequent, do not cache it."),
+    CLEARED_UNKNOWN_KEY(
+            "Writes clear the role, because no plain columns lead to its key. Join by identifiers, without formulas or custom SQL."),
     CLEARED_TOO_MANY_ROWS("Transactions that affect many rows clear the role. Write fewer rows in each."),
     CLEARED_PLAIN_SQL("Changes by plain SQL clear the role. Change fewer rows at a time, or write through Hibernate."),
     CLEARED_EVICTION("The application evicts the whole role. Evict single entries instead."),
     CLEARED_OUTAGE("The role was cleared after an outage. Check the store's health."),
     CLEARED_FEATURE_LEVEL("Writes clear the role at the store's feature level. Run 'concord upgrade finalize'."),
-    BYPASSED_INVALIDATE_ONLY("This instance only invalidates. Switch invalidate-only off once all instances use Concord."),
-    BYPASSED_MAPPING("The mapping or query cannot be cached, or the database is not identified yet. See the warnings in the log."),
+    BYPASSED_INVALIDATE_ONLY(
+            "This instance only invalidates. Switch invalidate-only off once all instances use Concord."),
+    BYPASSED_MAPPING(
+            "The mapping or query cannot be cached, or the database is not identified yet. See the warnings in the log."),
     BYPASSED_VISIBILITY("Sessions may see different rows, as with row-level security. See the warnings in the log."),
     BYPASSED_KEY("The identifier has no reliable cache key. Use a Serializable one, spelled as in the database."),
-    BYPASSED_SESSION("Sessions use the root tenant, history or their own JDBC time zone. Use ordinary sessions for frequent reads."),
+    BYPASSED_SESSION(
+            "Sessions use the root tenant, history or their own JDBC time zone. Use ordinary sessions for frequent reads."),
     BYPASSED_FILTER("A filter applies to loads by key. Enable it only where it is needed."),
     BYPASSED_OWN_WRITE("Transactions read what they change. Move frequent reads out of the writing transactions."),
-    BYPASSED_ISOLATION("The transaction's isolation level forbids the hit. Use READ COMMITTED or shorter transactions."),
+    BYPASSED_ISOLATION(
+            "The transaction's isolation level forbids the hit. Use READ COMMITTED or shorter transactions."),
     BYPASSED_SQL_CHANGES("Changes by plain SQL may not have been applied. Check the triggers and the polling lag."),
     BYPASSED_FETCH_PLAN("An entity graph or fetch profile needs more than is cached. Cache all that it fetches."),
     BYPASSED_COST("A hit would cost more SQL than a miss. Cache the eager associations, or make them lazy."),
-    BYPASSED_UNSAFE_HIT("Hibernate would mishandle a hit for this kind of load. Prefer plain loads and lazy associations."),
-    BYPASSED_EXCLUDED_TABLE("The queries read a table that is excluded from the query cache. Do not mark them cacheable.");
+    BYPASSED_UNSAFE_HIT(
+            "Hibernate would mishandle a hit for this kind of load. Prefer plain loads and lazy associations."),
+    BYPASSED_EXCLUDED_TABLE(
+            "The queries read a table that is excluded from the query cache. Do not mark them cacheable.");
 
     private final String remedy;
 

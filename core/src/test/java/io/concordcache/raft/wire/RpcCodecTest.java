@@ -92,7 +92,9 @@ class RpcCodecTest {
                 new Request.Status(true, true),
                 new Request.Activity(),
                 new Request.Usage(),
-                new Request.UsageReport(Map.of(7L, new ReadCounts(1, 2)), List.of(new RoleUse("r", "R", 1, Map.of("absent", 2L), 4, 3))),
+                new Request.UsageReport(
+                        Map.of(7L, new ReadCounts(1, 2)),
+                        List.of(new RoleUse("r", "R", 1, Map.of("absent", 2L), 4, 3))),
                 new Request.ReportingProbe(Map.of("r", new RegionUse(1, 2, 3, 4, 5))),
                 new Request.AddMember(N),
                 new Request.RemoveMember("m"),
@@ -142,7 +144,9 @@ class RpcCodecTest {
                         new ChangeCursor(new ClusterId(1, 2), 3, 4, 5),
                         6),
                 new Response.Watched(List.of(7L)),
-                new Response.Usage(new MemberUsage(Map.of("r", new ReadCounts(1, 2)), List.of(new RoleUse("r", "R", 1, Map.of("absent", 2L), 4, 3)))),
+                new Response.Usage(new MemberUsage(
+                        Map.of("r", new ReadCounts(1, 2)),
+                        List.of(new RoleUse("r", "R", 1, Map.of("absent", 2L), 4, 3)))),
                 new Response.Failed(Response.Failed.Kind.REJECTED, "NO_SUCH_CACHE", "none"),
                 new Response.ProbeResult(STATUS, 1, 2, true, -1, List.of(M), "m", List.of(N)),
                 new Response.ProbeResult(WITH_CLIENTS, 1, 2, true, -1, List.of(M), "m", List.of(N)),

@@ -129,7 +129,9 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
             return MissReason.STORE_UNAVAILABLE;
         }
         if (isBypassedBy(session, entity)) {
-            return transaction.isRootTenant() || readsOtherValues(session, entity) ? MissReason.BYPASSED_SESSION : MissReason.BYPASSED_FILTER;
+            return transaction.isRootTenant() || readsOtherValues(session, entity)
+                    ? MissReason.BYPASSED_SESSION
+                    : MissReason.BYPASSED_FILTER;
         }
         if (transaction.locks().isPending(handle(), key)) {
             return MissReason.BYPASSED_OWN_WRITE;
@@ -236,9 +238,7 @@ public abstract class DomainAccess implements CachedDomainDataAccess, CachedRole
 
     @Override
     public final boolean sample(SharedSessionContractImplementor session, RegionKey key) {
-        return sampler != null
-                && sampler.isDue()
-                && sampler.sample(session, placeOf(key), role, key);
+        return sampler != null && sampler.isDue() && sampler.sample(session, placeOf(key), role, key);
     }
 
     private HitSampler.Hit placeOf(RegionKey key) {

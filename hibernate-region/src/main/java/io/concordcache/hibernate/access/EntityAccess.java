@@ -112,7 +112,9 @@ public final class EntityAccess extends DomainAccess implements EntityDataAccess
         // A peek may be stale, but is all that is known if the read times out.
         Object cached = region().lookUp(bytes, tag(), region().prepareRead(bytes), version -> true);
         return compare(
-                rowVersion, key, cached instanceof MissReason ? region().reader().peek(bytes, tag()) : cached);
+                rowVersion,
+                key,
+                cached instanceof MissReason ? region().reader().peek(bytes, tag()) : cached);
     }
 
     private int compare(long rowVersion, RegionKey key, @Nullable Object cached) {

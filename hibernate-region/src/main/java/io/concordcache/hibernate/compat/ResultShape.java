@@ -23,7 +23,8 @@ import org.hibernate.sql.results.graph.basic.BasicResult;
  * @param isOrderedById whether it has one row for each entity, and its order includes that entity's identifier
  * @param elementOrder if it loads nothing but a one-to-many collection, by its role the columns of the elements by which it sorts
  */
-public record ResultShape(boolean isScalar, boolean hasOneSource, boolean isOrderedById, Map<String, List<String>> elementOrder) {
+public record ResultShape(
+        boolean isScalar, boolean hasOneSource, boolean isOrderedById, Map<String, List<String>> elementOrder) {
     static final ResultShape UNKNOWN = new ResultShape(false, false, false, Map.of());
 
     static ResultShape of(SelectStatement statement) {
@@ -45,8 +46,13 @@ public record ResultShape(boolean isScalar, boolean hasOneSource, boolean isOrde
         if (!root.subtree().allMatch(each -> each.isRoot() || each.isSingular())) {
             return new ResultShape(isScalar, false, false, Map.of());
         }
-        if (root.part() instanceof PluralAttributeMapping plural && plural.getCollectionDescriptor().isOneToMany()) {
-            return new ResultShape(isScalar, false, false, Map.of(plural.getCollectionDescriptor().getRole(), sortColumns(query, root)));
+        if (root.part() instanceof PluralAttributeMapping plural
+                && plural.getCollectionDescriptor().isOneToMany()) {
+            return new ResultShape(
+                    isScalar,
+                    false,
+                    false,
+                    Map.of(plural.getCollectionDescriptor().getRole(), sortColumns(query, root)));
         }
         return new ResultShape(
                 isScalar,

@@ -80,8 +80,7 @@ public final class DomainReader {
     }
 
     /** Returns the value or the {@link MissReason}. A key that is not worth a round trip is presumed absent. */
-    private static Object readRemote(
-            CachedRole role, SharedSessionContractImplementor session, RegionKey key) {
+    private static Object readRemote(CachedRole role, SharedSessionContractImplementor session, RegionKey key) {
         BaseRegion region = role.region();
         RegionReads reads = TransactionSync.of(session).reads().of(region);
         if (reads.wasLastReadAMiss() && key.entity() != null && Callers.isTransienceCheck()) {

@@ -155,7 +155,8 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
     private static boolean isUpToDate(
             Object result, SessionReads.Query query, SharedSessionContractImplementor session) {
         // Hibernate's own check would nest its events for cache reads.
-        TimestampsRegion timestamps = session.getFactory().getCache().getTimestampsCache().getRegion();
+        TimestampsRegion timestamps =
+                session.getFactory().getCache().getTimestampsCache().getRegion();
         long loaded = QueryCacheInternals.timestamp(result);
         return TimestampsRegionImpl.tablesOf(query).stream()
                 .allMatch(space -> timestamps.getFromCache(space, session) instanceof Long changed && changed < loaded);

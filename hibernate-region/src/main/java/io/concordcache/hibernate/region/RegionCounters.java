@@ -84,7 +84,8 @@ public final class RegionCounters implements AutoCloseable {
     }
 
     /** Publishes the counts in the store's metrics, unless they are already published. */
-    public synchronized void register(CacheStore store, String cacheName, Supplier<List<RoleUse>> uses, ToLongFunction<Bytes> clears) {
+    public synchronized void register(
+            CacheStore store, String cacheName, Supplier<List<RoleUse>> uses, ToLongFunction<Bytes> clears) {
         storeClears = clears;
         if (registration == null) {
             CacheStore.Subscription ofRegion = store.countUse(

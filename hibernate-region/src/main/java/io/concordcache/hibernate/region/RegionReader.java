@@ -46,7 +46,8 @@ public final class RegionReader {
     private final @Nullable NearCacheMap<Bytes, NearEntry> near;
 
     /** @param maxDecoded how many decoded values to keep; 0 for none */
-    RegionReader(RegionContext context, RegionHandle region, EntryReader reader, long maxDecoded, RegionCounters counters) {
+    RegionReader(
+            RegionContext context, RegionHandle region, EntryReader reader, long maxDecoded, RegionCounters counters) {
         this.counters = counters;
         this.store = context.store();
         this.region = region;
@@ -117,7 +118,9 @@ public final class RegionReader {
         if (known != null
                 && Boolean.TRUE.equals(
                         store.read(region, () -> known.isCurrent(reader, key, ReadLevel.LINEARIZABLE)))) {
-            return isVisible.test(known.version()) ? Objects.requireNonNull(known.value()) : MissReason.BYPASSED_ISOLATION;
+            return isVisible.test(known.version())
+                    ? Objects.requireNonNull(known.value())
+                    : MissReason.BYPASSED_ISOLATION;
         }
         long revision = reader.revision(key);
         Object found = store.readInTime(

@@ -41,7 +41,12 @@ public final class RegionWriter {
     /** The writes in flight that a read has stopped waiting for, and that may remove a stale entry. */
     private final Map<Bytes, Pending> overdue = new ConcurrentHashMap<>();
 
-    RegionWriter(StoreConnection store, RegionHandle region, EntryReader reader, @Nullable SentLoadTracker sent, RegionCounters counters) {
+    RegionWriter(
+            StoreConnection store,
+            RegionHandle region,
+            EntryReader reader,
+            @Nullable SentLoadTracker sent,
+            RegionCounters counters) {
         this.counters = counters;
         this.store = store;
         this.region = region;

@@ -131,7 +131,11 @@ public final class ClearReport {
                     write + ", because no plain columns lead to its key",
                     "Join by identifiers, without formulas, custom SQL, column transformers, composite user types or TABLE_PER_CLASS");
         } else if (mapping.isPerTenant(role) && !writers.stream().allMatch(mapping::isPerTenant)) {
-            add(role, ClearCause.SHARED_BY_TENANTS, write + ", which all tenants share", "If that is frequent, do not cache the role");
+            add(
+                    role,
+                    ClearCause.SHARED_BY_TENANTS,
+                    write + ", which all tenants share",
+                    "If that is frequent, do not cache the role");
         } else if (keys.referrers() != null && !isSelectable(keys.referrers().table(), schema)) {
             addUnselectable(role, write, keys.referrers().table());
         }
@@ -176,7 +180,11 @@ public final class ClearReport {
                     addUnselectable(reader.role(), write, child);
                 } else if (mapping.isPerTenant(reader.role())
                         && !parent.roles().stream().allMatch(mapping::isPerTenant)) {
-                    add(reader.role(), ClearCause.SHARED_BY_TENANTS, write + " for all tenants", "If that is frequent, do not cache the role");
+                    add(
+                            reader.role(),
+                            ClearCause.SHARED_BY_TENANTS,
+                            write + " for all tenants",
+                            "If that is frequent, do not cache the role");
                 }
             }
         }

@@ -24,7 +24,7 @@ final class PendingUnlocks implements ExitHook.Task, AutoCloseable {
 
     /** Waits only if the session factory or the JVM is shutting down. */
     @SuppressWarnings("CollectionUndefinedEquality") // by identity
- void add(CompletableFuture<?> unlock) {
+    void add(CompletableFuture<?> unlock) {
         CompletableFuture<?> done = unlock.handle((result, failure) -> true);
         pending.add(done);
         var unused = done.thenRun(() -> pending.remove(done));

@@ -24,11 +24,13 @@ record ElementOrder(SharedSessionContractImplementor session, CollectionPersiste
         return role.isOneToMany()
                 && role.hasOrdering()
                 && !role.hasIndex()
-                && Arrays.stream(StateComparison.elementsOf(role, cached)).allMatch(id -> isPlain(id) && instance(id) == null);
+                && Arrays.stream(StateComparison.elementsOf(role, cached))
+                        .allMatch(id -> isPlain(id) && instance(id) == null);
     }
 
     private boolean isPlain(Object id) {
-        return element().getIdentifierType() instanceof BasicType<?> type && type.getReturnedClass().isInstance(id);
+        return element().getIdentifierType() instanceof BasicType<?> type
+                && type.getReturnedClass().isInstance(id);
     }
 
     /** Returns true if the state that this statement has loaded contradicts the cached order. */
@@ -36,20 +38,27 @@ record ElementOrder(SharedSessionContractImplementor session, CollectionPersiste
         Object[] some = StateComparison.elementsOf(role, cached);
         Object[] others = StateComparison.elementsOf(role, loaded);
         return some.length == others.length
-                && GeneratedSelect.resultShapeOf(statement).elementOrder().getOrDefault(role.getRole(), List.of()).stream()
+                && GeneratedSelect.resultShapeOf(statement)
+                        .elementOrder()
+                        .getOrDefault(role.getRole(), List.of())
+                        .stream()
                         .flatMap(column -> attributeOf(column).stream())
-                        .anyMatch(attribute -> Match.ofAll(some.length, i -> compare(attribute, some[i], others[i])) == Match.DIFFERENT);
+                        .anyMatch(attribute -> Match.ofAll(some.length, i -> compare(attribute, some[i], others[i]))
+                                == Match.DIFFERENT);
     }
 
     /** Returns the only attribute that has a column of this name, if it has that column's value. */
     private Optional<AttributeMapping> attributeOf(String column) {
         List<AttributeMapping> found = new ArrayList<>();
         element().forEachAttributeMapping(attribute -> {
-            if (attribute instanceof BasicValuedModelPart basic && basic.getSelectionExpression().equals(column)) {
+            if (attribute instanceof BasicValuedModelPart basic
+                    && basic.getSelectionExpression().equals(column)) {
                 found.add(attribute);
             }
         });
-        return found.stream().findFirst().filter(only -> found.size() == 1 && only.getSingleJdbcMapping().getValueConverter() == null);
+        return found.stream()
+                .findFirst()
+                .filter(only -> found.size() == 1 && only.getSingleJdbcMapping().getValueConverter() == null);
     }
 
     private Match compare(AttributeMapping attribute, Object oneId, Object otherId) {
@@ -62,7 +71,9 @@ record ElementOrder(SharedSessionContractImplementor session, CollectionPersiste
     /** Returns null for a read-only entity. */
     private Object @Nullable [] loadedState(Object id) {
         Object instance = instance(id);
-        EntityEntry entry = instance == null ? null : session.getPersistenceContextInternal().getEntry(instance);
+        EntityEntry entry = instance == null
+                ? null
+                : session.getPersistenceContextInternal().getEntry(instance);
         return entry == null ? null : entry.getLoadedState();
     }
 
@@ -71,6 +82,8 @@ record ElementOrder(SharedSessionContractImplementor session, CollectionPersiste
     }
 
     private EntityPersister element() {
-        return ((EntityMappingType) role.getAttributeMapping().getElementDescriptor().getPartMappingType()).getEntityPersister();
+        return ((EntityMappingType)
+                        role.getAttributeMapping().getElementDescriptor().getPartMappingType())
+                .getEntityPersister();
     }
 }

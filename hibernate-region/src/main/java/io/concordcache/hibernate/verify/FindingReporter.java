@@ -53,11 +53,13 @@ final class FindingReporter {
         FreshnessGate gate = context.freshness();
         Runnable check = () -> {
             postponed.release();
-            if (sample.subject().readers().stream().filter(gate::isWatched).allMatch(gate::isFresh) && sample.isCurrent()) {
+            if (sample.subject().readers().stream().filter(gate::isWatched).allMatch(gate::isFresh)
+                    && sample.isCurrent()) {
                 log(sample, evict(sample, finding));
             }
         };
-        var unused = context.store().runLater(check, context.settings().sqlChanges().maxStaleness().plusMillis(1));
+        var unused = context.store()
+                .runLater(check, context.settings().sqlChanges().maxStaleness().plusMillis(1));
     }
 
     /** Returns the message. */

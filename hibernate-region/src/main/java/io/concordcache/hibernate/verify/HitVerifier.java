@@ -69,7 +69,9 @@ public final class HitVerifier implements HitSampler {
                 : null;
         EntityPersister wanted = key.entity();
         if (sample == null
-                || (wanted != null && !wanted.isSubclassEntityName(StateComparison.entryOf(wanted, sample.value()).getSubclass()))) {
+                || (wanted != null
+                        && !wanted.isSubclassEntityName(
+                                StateComparison.entryOf(wanted, sample.value()).getSubclass()))) {
             return settings.isTrial();
         }
         CollectionPersister collection = key.collection();
@@ -80,7 +82,8 @@ public final class HitVerifier implements HitSampler {
 
     private static boolean offersPlainLoads(SharedSessionContractImplementor session) {
         return session.getCacheMode().isPutEnabled()
-                && session.getLoadQueryInfluencers().getEnabledFilterNames().stream().allMatch(CacheMapping.TENANT_FILTER::equals);
+                && session.getLoadQueryInfluencers().getEnabledFilterNames().stream()
+                        .allMatch(CacheMapping.TENANT_FILTER::equals);
     }
 
     @Override
@@ -101,7 +104,10 @@ public final class HitVerifier implements HitSampler {
     }
 
     private @Nullable Sample take(
-            SharedSessionContractImplementor session, Hit hit, Sample.Subject subject, BooleanSupplier showsNewerEntries) {
+            SharedSessionContractImplementor session,
+            Hit hit,
+            Sample.Subject subject,
+            BooleanSupplier showsNewerEntries) {
         TransactionSync transaction = TransactionSync.of(session);
         Entry entry = transaction.readsOnlyCommits() ? hit.region().entry(hit.key()) : null;
         Object value = entry == null ? null : context.values().read(hit.region().getName(), hit.tag(), entry.value());
@@ -122,7 +128,8 @@ public final class HitVerifier implements HitSampler {
     }
 
     @Override
-    public boolean onLoad(SharedSessionContractImplementor session, Hit place, Role role, RegionKey key, @Nullable Object value) {
+    public boolean onLoad(
+            SharedSessionContractImplementor session, Hit place, Role role, RegionKey key, @Nullable Object value) {
         SessionSamples samples = SessionSamples.of(session);
         Waiting sampled = samples.take(role, key.bytes());
         Waiting waiting = sampled == null && settings.isTrial() ? sampleJoined(session, place, role, key) : sampled;
@@ -140,9 +147,11 @@ public final class HitVerifier implements HitSampler {
             return true;
         }
         Sample sample = waiting.sample();
-        Finding finding = judge(session, sample, source, () -> isEncodedAs(value, sample)
-                ? Finding.SAME
-                : compare(session, waiting, source, key, value));
+        Finding finding = judge(
+                session,
+                sample,
+                source,
+                () -> isEncodedAs(value, sample) ? Finding.SAME : compare(session, waiting, source, key, value));
         reporter.report(sample, finding, samples);
         // A watched entry must keep its version until the next poll has had its chance.
         return finding.match() == Match.UNKNOWN || (finding.match() == Match.DIFFERENT && !reporter.isWatched(sample));
@@ -152,7 +161,8 @@ public final class HitVerifier implements HitSampler {
      * Samples what the loader of another sample has joined, and what that hit would have read from the cache. An entry that precedes the
      * transaction also precedes the statement.
      */
-    private @Nullable Waiting sampleJoined(SharedSessionContractImplementor session, Hit place, Role role, RegionKey key) {
+    private @Nullable Waiting sampleJoined(
+            SharedSessionContractImplementor session, Hit place, Role role, RegionKey key) {
         Execution running = SessionSamples.of(session).running();
         if (running == null
                 || !running.replacesHit
@@ -168,20 +178,25 @@ public final class HitVerifier implements HitSampler {
         return new Waiting(0, sample, null);
     }
 
-    private Finding compare(SharedSessionContractImplementor session, Waiting waiting, Execution source, RegionKey key, Object loaded) {
+    private Finding compare(
+            SharedSessionContractImplementor session, Waiting waiting, Execution source, RegionKey key, Object loaded) {
         Object cached = waiting.sample().value();
         Finding finding = new StateComparison(session, context.values().marshaller()).compare(key, cached, loaded);
         ElementOrder order = waiting.order();
         // A load in between may have given the session other state of an element.
         boolean isOnlyLoad = source.number == waiting.number() + 1;
-        return finding.match() == Match.UNKNOWN && order != null && isOnlyLoad && order.isWrong(source.statement, cached, loaded)
+        return finding.match() == Match.UNKNOWN
+                        && order != null
+                        && isOnlyLoad
+                        && order.isWrong(source.statement, cached, loaded)
                 ? new Finding(Match.DIFFERENT, "the order of the elements differs")
                 : finding;
     }
 
     private boolean isEncodedAs(Object value, Sample sample) {
         Hit hit = sample.hit();
-        return Objects.equals(sample.entry().value(), context.values().write(hit.region().getName(), hit.tag(), value));
+        return Objects.equals(
+                sample.entry().value(), context.values().write(hit.region().getName(), hit.tag(), value));
     }
 
     @Override
@@ -196,9 +211,13 @@ public final class HitVerifier implements HitSampler {
                 query.statement.getSqlString(),
                 shape.isScalar() || (shape.hasOneSource() && query.beganEmpty) ? Match.DIFFERENT : Match.UNKNOWN,
                 shape.isScalar() ? Match.DIFFERENT : Match.UNKNOWN);
-        query.finding = judge(session, sample, query, () -> comparison.compare(
-                Objects.requireNonNull(QueryCacheInternals.rows(sample.value())),
-                Objects.requireNonNull(QueryCacheInternals.rows(result))));
+        query.finding = judge(
+                session,
+                sample,
+                query,
+                () -> comparison.compare(
+                        Objects.requireNonNull(QueryCacheInternals.rows(sample.value())),
+                        Objects.requireNonNull(QueryCacheInternals.rows(result))));
         return query.finding.match() == Match.UNKNOWN;
     }
 
@@ -220,10 +239,14 @@ public final class HitVerifier implements HitSampler {
         try {
             finding = comparison.get();
         } catch (RuntimeException e) { // of the application's types; its message may contain values
-            LOG.debug("A hit in region {} cannot be compared: {}", sample.hit().region().getName(), e.getClass());
+            LOG.debug(
+                    "A hit in region {} cannot be compared: {}",
+                    sample.hit().region().getName(),
+                    e.getClass());
             return Finding.UNKNOWN;
         }
-        return finding.match() != Match.DIFFERENT || (source.isRepeatable() && (source.isConfirmed || sample.isCurrent()))
+        return finding.match() != Match.DIFFERENT
+                        || (source.isRepeatable() && (source.isConfirmed || sample.isCurrent()))
                 ? finding
                 : Finding.UNKNOWN;
     }
@@ -243,7 +266,10 @@ public final class HitVerifier implements HitSampler {
 
     private boolean isLoaderOf(Sample.State state, ExecutionContext execution) {
         EntityPersister root = switch (state.role().kind()) {
-            case ENTITY, NATURAL_ID -> context.sessionFactory().getMappingMetamodel().getEntityDescriptor(state.role().name());
+            case ENTITY, NATURAL_ID ->
+                context.sessionFactory()
+                        .getMappingMetamodel()
+                        .getEntityDescriptor(state.role().name());
             case COLLECTION -> null;
         };
         // The loader of a subclass finds no row of another one.
@@ -252,7 +278,8 @@ public final class HitVerifier implements HitSampler {
         }
         return state.role().kind() == Role.Kind.NATURAL_ID
                 ? Callers.isNaturalIdLoad()
-                : root.equals(execution.getRootEntityDescriptor()) && state.key().id().equals(execution.getEntityId());
+                : root.equals(execution.getRootEntityDescriptor())
+                        && state.key().id().equals(execution.getEntityId());
     }
 
     /** Runs a load by id, and notices if it has sampled an entity and then found no row. */
@@ -270,7 +297,8 @@ public final class HitVerifier implements HitSampler {
         }
     }
 
-    private void checkMissingRow(SharedSessionContractImplementor session, long number, Predicate<Sample.State> wasSought) {
+    private void checkMissingRow(
+            SharedSessionContractImplementor session, long number, Predicate<Sample.State> wasSought) {
         SessionSamples samples = SessionSamples.of(session);
         Waiting waiting = samples.find(number);
         Execution source = samples.ended();

@@ -19,13 +19,17 @@ final class Multisets {
      * @param ofOtherCounts the result if they have the same rows, but not equally often
      */
     static Match compare(
-            List<Object[]> cached, List<Object[]> loaded, BiFunction<Object[], Object[], Match> rows, Match ofOtherCounts) {
+            List<Object[]> cached,
+            List<Object[]> loaded,
+            BiFunction<Object[], Object[], Match> rows,
+            Match ofOtherCounts) {
         Map<@Nullable Object, Integer> cachedCounts = count(cached);
         Map<@Nullable Object, Integer> loadedCounts = count(loaded);
         if (cachedCounts.keySet().equals(loadedCounts.keySet())) {
             return cachedCounts.equals(loadedCounts) ? Match.SAME : ofOtherCounts;
         }
-        if (hasUnmatchedRow(cached, loaded, loadedCounts, rows) || hasUnmatchedRow(loaded, cached, cachedCounts, rows)) {
+        if (hasUnmatchedRow(cached, loaded, loadedCounts, rows)
+                || hasUnmatchedRow(loaded, cached, cachedCounts, rows)) {
             return Match.DIFFERENT;
         }
         return cached.size() == loaded.size() ? Match.UNKNOWN : ofOtherCounts;

@@ -47,9 +47,10 @@ record ResultComparison(String sql, Match ofNull, Match ofOtherCounts) {
     private static boolean haveSameColumns(@Nullable Object cached, @Nullable Object loaded) {
         QueryCacheInternals.Columns one = QueryCacheInternals.Columns.of(cached);
         QueryCacheInternals.Columns other = QueryCacheInternals.Columns.of(loaded);
-        return one == null || other == null
-                ? (one == null && other == null)
-                : (Arrays.equals(one.names(), other.names()) && Arrays.equals(one.indexes(), other.indexes()));
+        if (one == null || other == null) {
+            return one == null && other == null;
+        }
+        return Arrays.equals(one.names(), other.names()) && Arrays.equals(one.indexes(), other.indexes());
     }
 
     private static List<Object[]> rowsOf(List<Object> items) {

@@ -49,7 +49,8 @@ record Sample(HitSampler.Hit hit, Subject subject, Entry entry, Object value, bo
         /** Omits the SQL, which may contain literals. */
         @Override
         public String describe(BaseRegion region) {
-            return (spaces.isEmpty() ? "a native query without tables" : "a query on " + new TreeSet<>(spaces)) + " in region " + region.getName();
+            return (spaces.isEmpty() ? "a native query without tables" : "a query on " + new TreeSet<>(spaces))
+                    + " in region " + region.getName();
         }
 
         @Override
@@ -61,7 +62,9 @@ record Sample(HitSampler.Hit hit, Subject subject, Entry entry, Object value, bo
     /** Returns whether the connection must show the entry's state, if that is right and still current. */
     boolean isComparableIn(TransactionSync transaction) {
         return transaction.readsOnlyCommits()
-                && (transaction.view().isOnReplica() ? entry.version() < transaction.getCachingTimestamp() : isShownByPrimary);
+                && (transaction.view().isOnReplica()
+                        ? entry.version() < transaction.getCachingTimestamp()
+                        : isShownByPrimary);
     }
 
     /** Returns true if linearizable reads prove that no writer has locked the entry since it was sampled. */
@@ -69,11 +72,17 @@ record Sample(HitSampler.Hit hit, Subject subject, Entry entry, Object value, bo
         Entry now = hit.region().entry(hit.key());
         return now != null
                 && now.version() == entry.version()
-                && (!(subject instanceof Result result) || result.spaces.stream().allMatch(this::isUnchanged));
+                && (!(subject instanceof Result result)
+                        || result.spaces.stream().allMatch(this::isUnchanged));
     }
 
     private boolean isUnchanged(String space) {
-        Entry change = hit.region().context().sessionFactory().getCache().getTimestampsCache().getRegion()
+        Entry change = hit.region()
+                                .context()
+                                .sessionFactory()
+                                .getCache()
+                                .getTimestampsCache()
+                                .getRegion()
                         instanceof BaseRegion timestamps
                 ? timestamps.entry(KeyCodec.ofQuerySpace(space))
                 : null;

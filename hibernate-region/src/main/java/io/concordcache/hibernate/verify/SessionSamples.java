@@ -63,7 +63,9 @@ final class SessionSamples implements SessionReads.Samples {
             Limit limit = options.getLimit();
             boolean isLimited = SqlTraits.hasLimit(sql) || (limit != null && !limit.isEmpty());
             return !SqlTraits.isVolatile(sql)
-                    && (!isLimited || (!SqlTraits.hasSubquery(sql) && GeneratedSelect.resultShapeOf(statement).isOrderedById()));
+                    && (!isLimited
+                            || (!SqlTraits.hasSubquery(sql)
+                                    && GeneratedSelect.resultShapeOf(statement).isOrderedById()));
         }
     }
 
@@ -126,7 +128,10 @@ final class SessionSamples implements SessionReads.Samples {
     Waiting find(long number) {
         return waiting.isEmpty()
                 ? null
-                : waiting.values().stream().filter(each -> each.number == number).findFirst().orElse(null);
+                : waiting.values().stream()
+                        .filter(each -> each.number == number)
+                        .findFirst()
+                        .orElse(null);
     }
 
     /** Throws once no statement is running, so that Hibernate is not left with a part of a result. */

@@ -47,7 +47,9 @@ final class StateComparison {
         }
         CollectionPersister role = key.collection();
         return role != null
-                ? new Finding(compareElements(role, elementsOf(role, cached), elementsOf(role, loaded)), "the elements differ")
+                ? new Finding(
+                        compareElements(role, elementsOf(role, cached), elementsOf(role, loaded)),
+                        "the elements differ")
                 : new Finding(Values.compareLoosely(cached, loaded), "the natural id belongs to another row");
     }
 
@@ -62,7 +64,10 @@ final class StateComparison {
         for (int i = 0; i < names.length; i++) {
             Match match = isSynthetic(names[i])
                     ? Match.SAME
-                    : compareState(entity.getPropertyTypes()[i], cached.getDisassembledState()[i], loaded.getDisassembledState()[i]);
+                    : compareState(
+                            entity.getPropertyTypes()[i],
+                            cached.getDisassembledState()[i],
+                            loaded.getDisassembledState()[i]);
             if (match == Match.DIFFERENT) {
                 differing.add(names[i]);
             }
@@ -83,7 +88,9 @@ final class StateComparison {
         Type element = role.getElementType();
         List<Type> types = isMap
                 ? List.of(role.getIndexType(), element)
-                : kind == CollectionClassification.ID_BAG ? List.of(role.getIdentifierType(), element) : List.of(element);
+                : kind == CollectionClassification.ID_BAG
+                        ? List.of(role.getIdentifierType(), element)
+                        : List.of(element);
         BiFunction<Object[], Object[], Match> byPosition = (some, others) ->
                 Match.ofAll(some.length, i -> compareState(types.get(i % types.size()), some[i], others[i]));
         Match inOrder = cached.length == loaded.length ? byPosition.apply(cached, loaded) : Match.DIFFERENT;
@@ -130,7 +137,9 @@ final class StateComparison {
                         && some.length == others.length
                 ? Match.ofAll(
                         some.length,
-                        i -> i < types.length ? compareState(types[i], some[i], others[i]) : Values.compare(some[i], others[i]))
+                        i -> i < types.length
+                                ? compareState(types[i], some[i], others[i])
+                                : Values.compare(some[i], others[i]))
                 : Match.UNKNOWN;
     }
 
@@ -147,7 +156,9 @@ final class StateComparison {
         if (Values.isWellKnown(served)) {
             return Values.compare(served, actual);
         }
-        return equalsItsCopy(type, served, cached) && equalsItsCopy(type, actual, loaded) ? Match.DIFFERENT : Match.UNKNOWN;
+        return equalsItsCopy(type, served, cached) && equalsItsCopy(type, actual, loaded)
+                ? Match.DIFFERENT
+                : Match.UNKNOWN;
     }
 
     /** Returns false for a class without {@code equals}. */

@@ -69,7 +69,8 @@ final class Values {
             Collator collator = Collator.getInstance(Locale.ROOT);
             collator.setStrength(Collator.PRIMARY);
             return collator.equals(
-                    one.stripTrailing().toUpperCase(Locale.ROOT), other.stripTrailing().toUpperCase(Locale.ROOT));
+                    one.stripTrailing().toUpperCase(Locale.ROOT),
+                    other.stripTrailing().toUpperCase(Locale.ROOT));
         }
         // The order of a sum's terms can change it by any amount.
         return loaded != null && (cached instanceof Double || cached instanceof Float);

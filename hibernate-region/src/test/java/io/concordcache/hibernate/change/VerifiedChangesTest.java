@@ -26,12 +26,14 @@ class VerifiedChangesTest extends ChangeFixture {
 
         Read category = find(Shop.Category.class, 2L);
         awaitVerified(category);
-        changeAsSuperuser("begin; update Category set name = 'hidden' where id = 2; delete from concord_change; commit");
+        changeAsSuperuser(
+                "begin; update Category set name = 'hidden' where id = 2; delete from concord_change; commit");
         await().atMost(WAIT).until(() -> {
             category.get();
             return uses().anyMatch(use -> use.wrongHits() > 0);
         });
-        assertThat(uses().filter(use -> use.wrongHits() > 0).map(RoleUse::role)).containsExactly(Shop.Category.class.getName());
+        assertThat(uses().filter(use -> use.wrongHits() > 0).map(RoleUse::role))
+                .containsExactly(Shop.Category.class.getName());
     }
 
     private Stream<RoleUse> uses() {

@@ -80,8 +80,8 @@ class VerifiedDifferentialTest {
     void aWeakenedLockIsReported(LockCanary canary) throws Exception {
         InterleavedModel model = InterleavedModel.UNVERSIONED;
         try (Deployment deployment = new Deployment(Layout.SINGLE_NODE, canary::on);
-                InterleavedNodes nodes =
-                        new InterleavedNodes(deployment, Interleavings.h2(), model, Mode.PLAIN, VerifiedHits.EVERY_HIT)) {
+                InterleavedNodes nodes = new InterleavedNodes(
+                        deployment, Interleavings.h2(), model, Mode.PLAIN, VerifiedHits.EVERY_HIT)) {
             assertThat(findAlarm(nodes, model, 200))
                     .hasValueSatisfying(report -> assertThat(report).endsWith(Comparison.ALARM));
         }

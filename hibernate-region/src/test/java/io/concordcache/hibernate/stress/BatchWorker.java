@@ -60,7 +60,8 @@ final class BatchWorker implements Runnable {
 
     @SuppressWarnings({"deprecation", "removal"}) // Hibernate 6.6 has no alternative
     private void step(Session session) {
-        List<Gauge> all = session.byMultipleIds(Gauge.class).with(CacheMode.NORMAL).multiLoad(IDS);
+        List<Gauge> all =
+                session.byMultipleIds(Gauge.class).with(CacheMode.NORMAL).multiLoad(IDS);
         if (random.nextInt(STEPS_PER_WRITE) == 0) {
             Gauge changed = all.get(random.nextInt(all.size()));
             changed.reading = (changed.reading + 1) % 3;

@@ -155,7 +155,8 @@ final class StressCluster implements AutoCloseable {
         this.verification = setup.verification;
         this.directory = directory;
         this.databaseDirectory = databaseDirectory;
-        this.logs = emptyLogDirectory(database + "-" + workload + "-" + canary + (verification == Verification.OFF ? "" : "-VERIFIED"));
+        this.logs = emptyLogDirectory(
+                database + "-" + workload + "-" + canary + (verification == Verification.OFF ? "" : "-VERIFIED"));
         this.random = random;
         this.agent = Skew.agent(Skew.class, directory);
         try {

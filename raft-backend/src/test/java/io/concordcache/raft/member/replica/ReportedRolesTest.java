@@ -21,7 +21,9 @@ class ReportedRolesTest {
         }
         assertThat(roles.totals(id -> id == 0)).hasSize(ReportedRoles.MAX_ROLES_PER_CACHE + 1);
         assertThat(roles.totals(id -> true)).hasSizeLessThanOrEqualTo(ReportedRoles.MAX_ROLES + 5);
-        assertThat(roles.totals(id -> true).stream().mapToLong(RoleUse::wrongHits).sum())
+        assertThat(roles.totals(id -> true).stream()
+                        .mapToLong(RoleUse::wrongHits)
+                        .sum())
                 .isEqualTo(10_000);
 
         roles.retain(id -> id != 0);
