@@ -16,6 +16,8 @@
 
   <properties>
     <module.name>io.concordcache.jcache</module.name>
+    <!-- without the names of local variables, which keeps the small client below 5 MB -->
+    <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
     <!-- most modules wait for this one, and many of its tests for timeouts -->
     <forkCount>2</forkCount>
   </properties>

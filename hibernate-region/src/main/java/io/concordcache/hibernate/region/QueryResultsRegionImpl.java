@@ -134,10 +134,17 @@ public final class QueryResultsRegionImpl extends BaseRegion implements QueryRes
             BooleanSupplier send = () -> writer().offer(
                             name,
                             new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, Expiry.BY_RULE)));
-            var unused = (TransactionSync.of(session).mayReadOwnChanges()
-                            || context().settings().sqlChanges().isEnabled())
-                    ? TransactionSync.of(session).sendAfterCommit(bytes, send)
-                    : send.getAsBoolean();
+            Runnable store = () -> {
+                var unused = (TransactionSync.of(session).mayReadOwnChanges()
+                                || context().settings().sqlChanges().isEnabled())
+                        ? TransactionSync.of(session).sendAfterCommit(bytes, send)
+                        : send.getAsBoolean();
+            };
+            if (query == null) {
+                store.run();
+            } else {
+                query.setOnSuccess(store); // Hibernate also offers the first rows of a query that fails
+            }
         }
     }
 

@@ -69,6 +69,7 @@ public final class StatementInvalidator implements StatementListener {
     }
 
     private Runnable beforeBulkStatement(SharedSessionContractImplementor session, JdbcOperationQuery statement) {
+        TransactionSync.of(session).reads().forgetLastQuery();
         TransactionSync.of(session).connection().beforeBulkStatement(statement.getSqlString());
         return TransactionSync.of(session).locks().lockForStatement(() -> {
             Set<String> spaces = BulkStatements.writtenSpaces(statement);
@@ -113,6 +114,11 @@ public final class StatementInvalidator implements StatementListener {
             endReads.run();
             transaction.connection().setQueryDue(transaction.reads().query() != null);
         };
+    }
+
+    @Override
+    public void onResult(ExecutionContext execution, @Nullable Object result) {
+        TransactionSync.of(execution.getSession()).reads().onSuccess();
     }
 
     @Override

@@ -25,6 +25,7 @@ public final class SessionReads {
     public static final class Query {
         private final JdbcOperationQuery statement;
         private @Nullable Runnable onEnd;
+        private @Nullable Runnable onSuccess;
         private MissReason staleReason = MissReason.OUTDATED;
 
         private Query(JdbcOperationQuery statement) {
@@ -42,6 +43,10 @@ public final class SessionReads {
 
         public void setStaleReason(MissReason reason) {
             staleReason = reason;
+        }
+
+        public void setOnSuccess(Runnable action) {
+            onSuccess = action;
         }
 
         /** Sets what runs when the statement ends, and returns whether that replaces something. */
@@ -69,6 +74,9 @@ public final class SessionReads {
 
     /** The statements that the eager collections examined since the last statement would cost. Null if there are none. */
     private @Nullable Map<Bytes, Integer> collectionCosts;
+
+    /** The action of the statement that has just ended. */
+    private @Nullable Runnable ifSucceeded;
 
     private @Nullable Query query;
     private @Nullable MultiLoad multiLoad;
@@ -119,6 +127,20 @@ public final class SessionReads {
         collectionCosts.put(key, statements);
     }
 
+    /** Directly follows the end of a statement that has not failed. */
+    public void onSuccess() {
+        Runnable action = ifSucceeded;
+        forgetLastQuery();
+        if (action != null) {
+            action.run();
+        }
+    }
+
+    /** Keeps the success of another kind of statement from counting for the last query. */
+    public void forgetLastQuery() {
+        ifSucceeded = null;
+    }
+
     public @Nullable Query query() {
         return query;
     }
@@ -130,6 +152,7 @@ public final class SessionReads {
         query = started;
         return () -> {
             query = outer;
+            ifSucceeded = started.onSuccess;
             collectionCosts = null;
             if (started.onEnd != null) {
                 started.onEnd.run();
