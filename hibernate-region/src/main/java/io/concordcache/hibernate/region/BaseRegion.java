@@ -1,5 +1,6 @@
 package io.concordcache.hibernate.region;
 
+import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.config.LockFailurePolicy;
 import io.concordcache.hibernate.config.RegionConfiguration;
 import io.concordcache.hibernate.config.RegionSettings;
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Base class of the regions. A region is one cache in the store, shared by all nodes. Reads are linearizable. */
-public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSupport {
+public class BaseRegion implements Region, RegionHandle, SampledRegion, ExtendedStatisticsSupport {
     private static final Logger LOG = Log.of(BaseRegion.class);
     /** The open cache with its reader and writer, which are replaced together if the cache is recreated. */
     private record OpenCache(long cacheId, RegionReader reader, RegionWriter writer, boolean isMember)
@@ -302,7 +303,14 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
         return value;
     }
 
-    /** Returns the entry by a linearizable read that follows this node's writes. Null does not prove that it is absent. */
+    @Override
+    public final @Nullable Entry entryOfSpace(String space) {
+        return context.sessionFactory().getCache().getTimestampsCache().getRegion() instanceof SampledRegion timestamps
+                ? timestamps.entry(KeyCodec.ofQuerySpace(space))
+                : null;
+    }
+
+    @Override
     public final @Nullable Entry entry(Bytes key) {
         if (!isUsable()) {
             return null;
@@ -354,7 +362,7 @@ public class BaseRegion implements Region, RegionHandle, ExtendedStatisticsSuppo
         writer().forgetSent(key);
     }
 
-    /** Evicts entries that the database has contradicted, and waits a bounded time. Does nothing in an outage. */
+    @Override
     public final void evictStale(List<Bytes> keys) {
         if (isUsable() && !keys.isEmpty()) {
             keys.forEach(this::offerEviction);

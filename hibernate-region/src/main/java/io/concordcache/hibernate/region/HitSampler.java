@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Turns some hits into misses, and compares them with what Hibernate then loads. Is called on the session's thread. */
 public interface HitSampler {
     /** The place of an entry that was hit. */
-    record Hit(BaseRegion region, RoleCounters counters, Bytes key, long tag) {}
+    record Hit(SampledRegion region, RoleCounters counters, Bytes key, long tag) {}
 
     /** Returns whether to pass the next hit to one of the methods that sample. */
     boolean isDue();

@@ -1,12 +1,11 @@
 package io.concordcache.hibernate.verify;
 
 import io.concordcache.hibernate.access.StaleEntryEvictor;
-import io.concordcache.hibernate.codec.KeyCodec;
 import io.concordcache.hibernate.codec.RegionKey;
 import io.concordcache.hibernate.compat.QueryCacheInternals;
 import io.concordcache.hibernate.mapping.Role;
-import io.concordcache.hibernate.region.BaseRegion;
 import io.concordcache.hibernate.region.HitSampler;
+import io.concordcache.hibernate.region.SampledRegion;
 import io.concordcache.hibernate.transaction.TransactionSync;
 import io.concordcache.raft.core.Entry;
 import java.util.List;
@@ -25,7 +24,7 @@ record Sample(HitSampler.Hit hit, Subject subject, Entry entry, Object value, bo
     /** What the entry holds. */
     sealed interface Subject {
         /** Returns a name without any key or value. */
-        String describe(BaseRegion region);
+        String describe(SampledRegion region);
 
         /** Returns the roles or query spaces by which changes by plain SQL reach the entry. */
         Set<?> readers();
@@ -34,7 +33,7 @@ record Sample(HitSampler.Hit hit, Subject subject, Entry entry, Object value, bo
     /** An entity, a collection or a natural id. */
     record State(Role role, RegionKey key, @Nullable String tenant) implements Subject {
         @Override
-        public String describe(BaseRegion region) {
+        public String describe(SampledRegion region) {
             return role.label();
         }
 
@@ -48,7 +47,7 @@ record Sample(HitSampler.Hit hit, Subject subject, Entry entry, Object value, bo
     record Result(Set<String> spaces) implements Subject {
         /** Omits the SQL, which may contain literals. */
         @Override
-        public String describe(BaseRegion region) {
+        public String describe(SampledRegion region) {
             return (spaces.isEmpty() ? "a native query without tables" : "a query on " + new TreeSet<>(spaces))
                     + " in region " + region.getName();
         }
@@ -77,15 +76,7 @@ record Sample(HitSampler.Hit hit, Subject subject, Entry entry, Object value, bo
     }
 
     private boolean isUnchanged(String space) {
-        Entry change = hit.region()
-                                .context()
-                                .sessionFactory()
-                                .getCache()
-                                .getTimestampsCache()
-                                .getRegion()
-                        instanceof BaseRegion timestamps
-                ? timestamps.entry(KeyCodec.ofQuerySpace(space))
-                : null;
+        Entry change = hit.region().entryOfSpace(space);
         return change != null && change.version() < QueryCacheInternals.timestamp(value);
     }
 
