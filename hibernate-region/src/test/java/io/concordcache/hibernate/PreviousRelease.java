@@ -54,6 +54,7 @@ public final class PreviousRelease implements AutoCloseable {
                 .applySetting(
                         "hibernate.cache.concord.uri",
                         "concord://" + cluster.members().get(0).address());
+        registry.getSettings().remove("hibernate.cache.concord.read-timeout"); // set by the build; 0.4.0 rejects it
         SessionFactory factory = new Databases().open(registry, settings, entities);
         Object regions =
                 factory.unwrap(SessionFactoryImplementor.class).getCache().getRegionFactory();

@@ -28,7 +28,6 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -446,10 +445,9 @@ public abstract class TransactionRulesContract {
     public void listenersSeeTheRemovalsOfAClear() {
         methods.clear(NOTHING);
         read(newKey());
-        byte[] row = new byte[5_000];
+        byte[] row = new byte[50_000];
         new Random(1).nextBytes(row);
-        manager.getCache("prices") // several pages of events
-                .putAll(IntStream.range(0, 300).boxed().collect(Collectors.toMap(i -> newKey(), i -> row)));
+        IntStream.range(0, 30).forEach(i -> read(newKey(), row)); // several pages of events
         AtomicInteger removals = new AtomicInteger();
         CacheEntryRemovedListener<Object, Object> listener =
                 events -> events.forEach(event -> removals.incrementAndGet());
@@ -461,7 +459,7 @@ public abstract class TransactionRulesContract {
         methods.transactionalClear(NOTHING);
 
         cache.deregisterCacheEntryListener(registration);
-        assertThat(removals).hasValue(301);
+        assertThat(removals).hasValue(31);
     }
 
     @Test

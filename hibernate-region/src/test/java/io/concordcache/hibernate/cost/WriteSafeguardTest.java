@@ -38,10 +38,7 @@ class WriteSafeguardTest {
     @Test
     void verificationReportsMissingSafeguardsAndServesNoStalePage() {
         assertThat(staleAfter(sabotagedStore(), VerifiedHits.EVERY_HIT)).isEmpty();
-        List<Write> provable = new ArrayList<>(SAFEGUARDED);
-        // Another order of the same elements may be that of ties.
-        provable.removeAll(List.of(Write.REORDER_CHILD, Write.REORDER_IN_SUPERCLASS_TABLE));
-        assertThat(reported).containsAll(provable).isSubsetOf(SAFEGUARDED);
+        assertThat(reported).hasSameElementsAs(SAFEGUARDED);
     }
 
     @Test
