@@ -37,6 +37,7 @@ class ClientHitsTest extends RolesFixture {
             assertThat(here.get("absent")).isNull();
             there.putAll(others);
         }
-        assertThat(lateMisses).isLessThan(HOT_KEYS);
+        // One delayed report can cost each hot key a miss. Without reports, there are typically over 200.
+        assertThat(lateMisses).isLessThan(3 * HOT_KEYS);
     }
 }

@@ -1,6 +1,7 @@
 package io.concordcache.spring.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.store.CacheStore;
@@ -39,9 +40,13 @@ class SessionEventBacklogTest {
                 cache.clear();
             }
 
-            long held = store.memory().use().bufferBytes();
-            released.complete(null);
-            assertThat(held).isBetween(4L << 20, 10L << 20);
+            try {
+                // The buffers include cached log segments, which are released in the background.
+                await().untilAsserted(() ->
+                        assertThat(store.memory().use().bufferBytes()).isBetween(4L << 20, 10L << 20));
+            } finally {
+                released.complete(null);
+            }
         }
     }
 }
