@@ -34,6 +34,7 @@ import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperationQuery;
 import org.hibernate.sql.exec.spi.JdbcOperationQueryMutation;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -72,8 +73,15 @@ class DifferentialCanaryTest {
                 .hasValueSatisfying(report -> assertThat(report.lines()).hasSizeLessThan(15));
     }
 
+    /** Without this rule the entries are right, and Hibernate builds a wrong object from them. */
+    @Test
+    @Tag("long")
+    void verificationDoesNotReportARightEntry() throws ReflectiveOperationException {
+        assertThat(findDifference(Canary.UNIQUE_KEYS, VerifiedHits.EVERY_HIT)).isEmpty();
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNIQUE_KEYS")
     @Tag("long")
     void verificationReportsAMissingRule(Canary canary) throws ReflectiveOperationException {
         assertThat(findDifference(canary, VerifiedHits.EVERY_HIT))
