@@ -54,6 +54,7 @@
     <module>examples</module>
     <module>examples/spring</module>
     <module>examples/sessions</module>
+    <module>examples/compare</module>
     <module>benchmarks</module>
     <module>tests/client</module>
     <module>tests/kotlin</module>
@@ -1121,7 +1122,7 @@
             <quiet>true</quiet>
             <!-- all on the class path: the Ratis jars cannot be modules -->
             <legacyMode>true</legacyMode>
-            <skippedModules>concord-faults,concord-examples,concord-examples-spring,concord-examples-sessions,concord-tck,concord-benchmarks,concord-test-inventory</skippedModules>
+            <skippedModules>concord-faults,concord-examples,concord-examples-spring,concord-examples-sessions,concord-examples-compare,concord-tck,concord-benchmarks,concord-test-inventory</skippedModules>
             <sourceFileIncludes>${api.sources}</sourceFileIncludes>
           </configuration>
         </plugin>
