@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hibernate's second-level cache ({@link RegionFactory}) on the replicated store. Enable it with
  * {@code hibernate.cache.region.factory_class=concord}. An instance serves one service registry. Its settings start with
- * {@code hibernate.cache.concord.}; see {@code docs/hibernate.md}.
+ * {@code hibernate.cache.concord.}; see {@code docs/hibernate-reference.md}.
  *
  * <p>On every node, a read from the cache returns the state that was committed in the database at some moment during
  * that read, provided that all writes to the database go through Hibernate. For other writes, see {@code SqlChanges}.

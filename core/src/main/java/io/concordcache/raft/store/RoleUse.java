@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * @param cacheName the name of the region's cache in the store
  * @param role the root entity's name, that name with {@code ##NaturalId}, the collection's path, or the query region's name
  * @param hits includes those that were sampled for verification
- * @param misses by reason, without zeros; {@code docs/hibernate.md} lists the reasons, and later releases may add others
+ * @param misses by reason, without zeros; {@code docs/hibernate-reference.md} lists the reasons, and later releases may add others
  * @param verifiedHits hits that were compared with the database, including the wrong ones
  * @param wrongHits hits that differed from the database
  */

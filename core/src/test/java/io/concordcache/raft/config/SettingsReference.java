@@ -39,7 +39,7 @@ final class SettingsReference {
 
             The properties configure the default cache manager, and a second-level cache without a URI. Other URIs \
             ignore them, with a warning. A misspelled setting is an error; other unknown properties cause a warning, \
-            because they may be the application's own. [`concord.hibernate.*`](hibernate.md#settings) configures the \
+            because they may be the application's own. [`concord.hibernate.*`](hibernate-reference.md#settings) configures the \
             second-level cache.
 
             ## Node roles

@@ -70,7 +70,7 @@ public final class ClearReport {
         return roles.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "These writes of single rows clear all cached entries of a role (see 'What still clears' in docs/hibernate.md):"
+                        "These writes of single rows clear all cached entries of a role (see 'What still clears' in docs/hibernate-reference.md):"
                                 + roles.entrySet().stream()
                                         .map(each -> "\n  " + String.join(", ", each.getValue()) + ": " + each.getKey())
                                         .collect(Collectors.joining()));

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 
 /**
  * Base class of the tests for what Hibernate's manual and Javadoc promise of a second-level cache. Each test runs
- * against Concord and against Hibernate's own test cache; {@code docs/hibernate.md} lists the deliberate differences.
+ * against Concord and against Hibernate's own test cache; {@code CONTRIBUTING.md} lists the deliberate differences.
  */
 @ParameterizedClass
 @ArgumentsSource(Contract.Providers.class)
