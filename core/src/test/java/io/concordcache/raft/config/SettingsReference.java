@@ -34,8 +34,9 @@ final class SettingsReference {
 
             In Quarkus and Jakarta EE servers, each setting is also a property with the prefix `concord.` in \
             `application.properties`, `microprofile-config.properties` or any other config source. Profiles, \
-            expressions, indexed lists and quoted cache names work. A variable can override the setting of a named \
-            cache that another source defines.
+            expressions, indexed lists and quoted cache names work. An environment variable can set a value for a \
+            named cache only to override one from another source: `CONCORD_CACHES_QUOTES_MAX_ENTRIES` overrides \
+            `concord.caches.quotes.max-entries`.
 
             The properties configure the default cache manager, and a second-level cache without a URI. Other URIs \
             ignore them, with a warning. A misspelled setting is an error; other unknown properties cause a warning, \
@@ -53,7 +54,9 @@ final class SettingsReference {
             | server | `concord server` |
             | client | an application with `servers` |
 
-            A client fails to start with a node setting that is only for members, and the other roles with one that is only for clients. \
+            A client fails to start if it has a node setting \
+            that is only for members, such as `directory`. The other roles fail with one that is only for \
+            clients, such as `token.file`. \
             Other settings that do not apply to the role are ignored, as are those that lack a prerequisite, such as \
             `members.count` without `members.dns`. One warning at startup lists them with their origins. A value \
             that equals the default is neither rejected nor listed.
@@ -81,11 +84,12 @@ final class SettingsReference {
             ## The server and the commands
 
             `concord server` reads the same settings from the file named by `--config` or `CONCORD_CONFIG`, from \
-            environment variables, from system properties (`CONCORD_JAVA_OPTS`) and from options, in increasing \
-            precedence: `--snapshot-entries 50000` is `snapshot.entries`. Without `members` it is a one-member cluster \
+            environment variables, from system properties (`CONCORD_JAVA_OPTS`) and from options, in increasing precedence. For example, the option \
+            `--snapshot-entries 50000` sets `snapshot.entries`. Without `members` it is a one-member cluster \
             at `listen`, by default 127.0.0.1:7800. With a `directory`, `durability` defaults to `disk`. \
-            It ignores environment variables that are only for clients, and warns about them unless `CONCORD_SERVERS` names this server, in which \
-            case they are meant for commands that run beside it.
+            It ignores environment variables that are only for clients, and warns about them. There is no warning if \
+            `CONCORD_SERVERS` names this server, because the variables are then meant for commands such as \
+            `concord status` on the same machine.
 
             The other commands take `servers`, `cluster.name`, `tls.…` and `token.…` from the same sources, and ignore \
             the member settings.
@@ -130,7 +134,9 @@ final class SettingsReference {
             `caches.NAME.…` applies to the cache of that name, `caches.PATTERN.…` to every cache whose name matches \
             (`*` matches any characters), and `caches.default.…` to all caches. Each setting is resolved separately, \
             and the most specific key wins: the name, then the pattern with the most characters besides `*`, then the \
-            default. The order of sources matters only for identical keys. These rules apply within one node; for \
+            default. The order of sources matters only for identical \
+            keys. So `caches.carts.max-entries` in a file wins over `CONCORD_CACHES_DEFAULT_MAX_ENTRIES`, \
+            although variables override files. These rules apply within one node; for \
             bounds and TTL, \
             see also the [precedence among servers, applications and commands](operations.md#changing-a-cache).
             """;
