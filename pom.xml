@@ -32,6 +32,7 @@
 
   <modules>
     <module>bom</module>
+    <module>serialization</module>
     <module>core</module>
     <module>client</module>
     <module>raft-backend</module>
@@ -332,6 +333,11 @@
         <version>${slf4j.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.concordcache</groupId>
+        <artifactId>concord-serialization</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.concordcache</groupId>

@@ -96,6 +96,11 @@
       </dependency>
       <dependency>
         <groupId>io.concordcache</groupId>
+        <artifactId>concord-serialization</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.concordcache</groupId>
         <artifactId>concord-core</artifactId>
         <version>${project.version}</version>
       </dependency>

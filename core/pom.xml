@@ -12,7 +12,7 @@
 
   <artifactId>concord-core</artifactId>
   <name>Concord core</name>
-  <description>The state machine, wire formats, store SPI, serialization and configuration; without a network</description>
+  <description>The state machine, wire formats, store SPI and configuration; without a network</description>
 
   <properties>
     <module.name>io.concordcache.raft</module.name>
@@ -22,6 +22,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.concordcache</groupId>
+      <artifactId>concord-serialization</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
     </dependency>
@@ -29,41 +33,11 @@
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>
-    <!-- Only for caches with the setting marshaller=json; the application brings one of the two versions. -->
-    <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <version>${jackson3.version}</version>
-      <optional>true</optional>
-      <exclusions>
-        <exclusion>
-          <groupId>com.fasterxml.jackson.core</groupId>
-          <artifactId>jackson-annotations</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <version>${jackson2.version}</version>
-      <optional>true</optional>
-    </dependency>
     <!-- A source of settings, if the application has it. -->
     <dependency>
       <groupId>org.eclipse.microprofile.config</groupId>
       <artifactId>microprofile-config-api</artifactId>
       <version>${microprofile-config.version}</version>
-      <optional>true</optional>
-    </dependency>
-    <!-- Only for caches with the setting compression; the application provides the library. -->
-    <dependency>
-      <groupId>at.yawk.lz4</groupId>
-      <artifactId>lz4-java</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>com.github.luben</groupId>
-      <artifactId>zstd-jni</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -92,12 +66,6 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.datatype</groupId>
-      <artifactId>jackson-datatype-jsr310</artifactId>
-      <version>${jackson2.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -138,13 +106,80 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <id>api</id>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- in addition to this jar, because that of 0.4.0 includes serialization -->
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <configuration>
+              <newVersions>
+                <file implementation="japicmp.maven.ConfigurationFile">
+                  <path>${project.basedir}/../serialization/target/concord-serialization-${project.version}.jar</path>
+                </file>
+              </newVersions>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 
   <build>
     <plugins>
       <plugin>
+        <!-- the fuzzer and the log recorder, which other modules get from the core's test jar -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>fixtures</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../serialization/src/fixtures/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Compiled apart: serialization has a module name only as a jar, and tests run on the class path. -->
+            <id>module-descriptor</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/main/module</root>
+              </compileSourceRoots>
+              <multiReleaseOutput>true</multiReleaseOutput>
+              <proc>none</proc>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <archive>
+                <manifestEntries>
+                  <Multi-Release>true</Multi-Release>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
           <execution>
             <goals>
               <goal>test-jar</goal>
@@ -157,6 +192,7 @@
         <configuration>
           <!-- nothing else can be built meanwhile, and some tests wait for timeouts -->
           <forkCount>2</forkCount>
+          <useModulePath>false</useModulePath>
         </configuration>
       </plugin>
     </plugins>

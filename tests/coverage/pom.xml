@@ -27,6 +27,11 @@
   <dependencies>
     <dependency>
       <groupId>io.concordcache</groupId>
+      <artifactId>concord-serialization</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.concordcache</groupId>
       <artifactId>concord-core</artifactId>
       <version>${project.version}</version>
     </dependency>

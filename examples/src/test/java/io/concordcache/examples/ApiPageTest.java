@@ -24,6 +24,7 @@ class ApiPageTest {
             "metrics",
             "openfeature",
             "raft-backend",
+            "serialization",
             "server",
             "spring-boot-starter",
             "tracing");

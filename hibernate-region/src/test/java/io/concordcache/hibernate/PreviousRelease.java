@@ -6,6 +6,7 @@ import io.concordcache.raft.member.LocalCluster;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,8 +41,9 @@ public final class PreviousRelease implements AutoCloseable {
                 .start();
         List<String> output = build.inputReader().lines().toList();
         assertThat(build.waitFor()).as("%s", output).isZero();
-        return Stream.of("hibernate-region", "raft-backend", "client", "core")
+        return Stream.of("hibernate-region", "raft-backend", "client", "core", "serialization")
                 .map(module -> Path.of(output.get(output.size() - 1), "api", "concord-" + module + ".jar"))
+                .filter(Files::exists) // older releases lack some
                 .toList();
     }
 

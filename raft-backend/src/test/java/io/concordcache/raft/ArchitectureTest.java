@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The packages of the modules core, client and raft-backend, and the dependencies that each may have. */
+/** The packages of the modules serialization, core, client and raft-backend, and the dependencies that each may have. */
 @AnalyzeClasses(
         packages = "io.concordcache.raft",
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoTestJars.class})
@@ -119,7 +119,7 @@ class ArchitectureTest {
     static final ArchRule EVICT_USES_THE_CORE = uses("evict", "core");
 
     @ArchTest
-    static final ArchRule MARSHAL_USES_THE_STORE_SPI = uses("marshal", "store", "core", "bytes");
+    static final ArchRule MARSHAL_KNOWS_NO_STORE = uses("marshal", "bytes");
 
     @ArchTest
     static final ArchRule NEAR_USES_THE_STORE_SPI = uses("near", "store", "core");
@@ -154,7 +154,7 @@ class ArchitectureTest {
                             "java.nio..",
                             "java.security",
                             "java.util.concurrent..",
-                            R + "log")));
+                            R + "log..")));
 
     @ArchTest
     static final ArchRule LINKS_KNOW_NO_STORE =
@@ -234,7 +234,7 @@ class ArchitectureTest {
             .resideInAPackage(R + "shard.plan")
             .should()
             .dependOnClassesThat(belongToAnyOf(System.class, Thread.class, Random.class)
-                    .or(resideInAnyPackage("java.util.concurrent..", "java.time", R + "log")));
+                    .or(resideInAnyPackage("java.util.concurrent..", "java.time", R + "log..")));
 
     @ArchTest
     static final ArchRule THE_ROUTER_USES_THE_STORE_SPI = uses("shard.route", "shard.plan", "store", "core");
@@ -254,7 +254,7 @@ class ArchitectureTest {
     private static ArchRule uses(String name, String... others) {
         String[] allowed = new String[others.length + 2];
         allowed[0] = R + name + "..";
-        allowed[1] = R + "log"; // every package may log
+        allowed[1] = R + "log.."; // every package may log
         for (int i = 0; i < others.length; i++) {
             allowed[i + 2] = R + others[i] + "..";
         }

@@ -49,6 +49,10 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * is not converted. Anchors, aliases and tags are rejected, so that a small file cannot expand into a large one.
  */
 final class ConfigFile {
+    static {
+        LibraryModules.read("org.snakeyaml.engine.v2.api.LoadSettings");
+    }
+
     static final String NOT_XML =
             " is XML, like the configuration of Ehcache, Hazelcast or Infinispan, but Concord reads YAML;"
                     + " docs/migration.md has the equivalent settings";

@@ -28,6 +28,10 @@ public final class MicroProfileConfig {
     /** With the starter the properties are Spring's, even if a library or the server brings MicroProfile Config. */
     private static final String SPRING_STARTER = "io/concordcache/spring/ConcordAutoConfiguration.class";
 
+    static {
+        LibraryModules.read("org.eclipse.microprofile.config.Config");
+    }
+
     private MicroProfileConfig() {}
 
     /**

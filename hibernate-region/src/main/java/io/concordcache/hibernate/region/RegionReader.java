@@ -5,7 +5,7 @@ import io.concordcache.hibernate.store.RegionHandle;
 import io.concordcache.hibernate.store.StoreConnection;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.marshal.copy.DecodedValue;
+import io.concordcache.raft.near.DecodedValue;
 import io.concordcache.raft.near.HeapEstimator;
 import io.concordcache.raft.near.NearCacheMap;
 import io.concordcache.raft.store.EntryReader;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.cluster.Jvm;
+import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.tls.TestCa;
@@ -140,6 +141,7 @@ class UndeployTest {
         List<Path> libraries = Stream.concat(
                         jars("ratis|caffeine|snakeyaml|slf4j|cache-api"),
                         Stream.of(
+                                locationOf(Marshaller.class),
                                 locationOf(CacheStore.class),
                                 locationOf(ClientStore.class),
                                 locationOf(MemberStore.class),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.log.LogLines;
+import io.concordcache.raft.marshal.Marshaller;
 import java.lang.reflect.Method;
 import java.net.URI;
 import java.net.URL;
@@ -139,7 +140,7 @@ class MicroProfileConfigTest {
                 Files.createDirectory(root.resolve("META-INF")).resolve("microprofile-config.properties"),
                 "concord.servers=a:1");
         URL[] path = {
-            root.toUri().toURL(), location(MicroProfileConfig.class), location(library), location(LoggerFactory.class)
+            root.toUri().toURL(), location(MicroProfileConfig.class), location(Marshaller.class), location(library), location(LoggerFactory.class)
         };
         try (URLClassLoader loader = new URLClassLoader(path, ClassLoader.getPlatformClassLoader())) {
             Class<?> type = loader.loadClass(SettingsLoader.class.getName());

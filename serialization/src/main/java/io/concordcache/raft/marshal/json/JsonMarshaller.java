@@ -1,6 +1,6 @@
 package io.concordcache.raft.marshal.json;
 
-import io.concordcache.raft.log.Log;
+import io.concordcache.raft.log.backend.Loggers;
 import io.concordcache.raft.marshal.BuiltInCodec;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;
@@ -41,7 +41,7 @@ import org.slf4j.Logger;
  */
 public final class JsonMarshaller implements Marshaller, LossDetector, ValueTemplate.Factory {
 
-    private static final Logger LOG = Log.of(JsonMarshaller.class);
+    private static final Logger LOG = Loggers.of(JsonMarshaller.class);
     private static final Set<Class<?>> UNSPECIFIC = Set.of(Object.class, Serializable.class, Comparable.class);
     private static final String SPRING_NULL = "org.springframework.cache.support.NullValue";
     private static final int MAX_CAUSE_LENGTH = 600;

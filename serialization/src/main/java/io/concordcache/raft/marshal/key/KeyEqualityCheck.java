@@ -1,6 +1,6 @@
 package io.concordcache.raft.marshal.key;
 
-import io.concordcache.raft.log.Log;
+import io.concordcache.raft.log.backend.Loggers;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.RecordShape;
@@ -24,7 +24,7 @@ import org.slf4j.Logger;
  * {@code equals} with an identical copy, and with copies that each differ in one field.
  */
 final class KeyEqualityCheck {
-    private static final Logger LOG = Log.of(KeyMarshaller.class);
+    private static final Logger LOG = Loggers.of(KeyMarshaller.class);
 
     private static final ClassValue<AtomicBoolean> DONE = new ClassValue<>() {
         @Override

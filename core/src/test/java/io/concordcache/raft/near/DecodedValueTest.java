@@ -1,4 +1,4 @@
-package io.concordcache.raft.marshal.copy;
+package io.concordcache.raft.near;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

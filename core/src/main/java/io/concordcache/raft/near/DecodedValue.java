@@ -1,4 +1,4 @@
-package io.concordcache.raft.marshal.copy;
+package io.concordcache.raft.near;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;

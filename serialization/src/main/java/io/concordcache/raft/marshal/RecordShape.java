@@ -1,6 +1,7 @@
 package io.concordcache.raft.marshal;
 
 import io.concordcache.raft.marshal.inspect.FieldTypes;
+import io.concordcache.raft.marshal.inspect.ModuleAccess;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -49,6 +50,7 @@ public final class RecordShape {
     private final String[] writtenNames;
 
     private RecordShape(Class<?> type) throws ReflectiveOperationException {
+        ModuleAccess.request(type);
         this.type = type;
         this.plainData = isPlainData(type, new HashSet<>());
         RecordComponent[] components = type.getRecordComponents();
@@ -202,7 +204,8 @@ public final class RecordShape {
                 Arrays.asList(owner.getClassLoader(), Thread.currentThread().getContextClassLoader())) {
             try {
                 Class<?> type = Class.forName(className, false, loader);
-                return type.isRecord() && !type.getModule().isOpen(type.getPackageName(), RecordShape.class.getModule())
+                ModuleAccess.request(type);
+            return type.isRecord() && !type.getModule().isOpen(type.getPackageName(), RecordShape.class.getModule())
                         ? "the record " + className + " is not accessible; add 'opens " + type.getPackageName()
                                 + ";' to " + type.getModule()
                         : null;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.marshal;
 
-import io.concordcache.raft.log.Log;
+import io.concordcache.raft.log.backend.Loggers;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.io.Externalizable;
 import java.io.ObjectOutputStream;
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
  * {@code writeObject}.
  */
 final class LostFieldWarner {
-    private static final Logger LOG = Log.of(LostFieldWarner.class);
+    private static final Logger LOG = Loggers.of(LostFieldWarner.class);
 
     private static final ClassValue<String> WARNINGS = new ClassValue<>() {
         @Override

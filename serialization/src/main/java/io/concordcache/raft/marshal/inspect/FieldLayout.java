@@ -64,6 +64,7 @@ public final class FieldLayout {
     }
 
     private void addFields(Class<?> owner, boolean isSerialized) {
+        ModuleAccess.request(owner);
         for (Field field : owner.getDeclaredFields()) {
             if (Modifier.isStatic(field.getModifiers())) {
                 hasWriteHook |= field.getName().equals("serialPersistentFields");

@@ -1,4 +1,4 @@
-package io.concordcache.raft.log;
+package io.concordcache.raft.log.backend;
 
 import java.util.logging.Level;
 import java.util.logging.LogRecord;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.marshal;
 
-import io.concordcache.raft.log.Log;
+import io.concordcache.raft.log.backend.Loggers;
 import io.concordcache.raft.marshal.inspect.DeserializationAnalyzer;
 import io.concordcache.raft.marshal.inspect.FieldTypes;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
@@ -49,7 +49,7 @@ public final class ClassFilter {
     /** The key class of annotated methods, which is allowed in caches of any type. */
     private static final String METHOD_KEY = "io.concordcache.annotations.MethodKey";
 
-    private static final Logger LOG = Log.of(ClassFilter.class);
+    private static final Logger LOG = Loggers.of(ClassFilter.class);
 
     private static final ClassValue<AtomicBoolean> WARNED = new ClassValue<>() {
         @Override
