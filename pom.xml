@@ -1061,8 +1061,7 @@
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
             <compilerArgs>
-              <!-- Internal types in API packages are deprecated for applications, and Concord itself uses them. -->
-              <arg>-Xlint:all,-deprecation,-processing,-serial,-classfile,-try</arg>
+              <arg>-Xlint:all,-processing,-serial,-classfile,-try</arg>
             </compilerArgs>
           </configuration>
           <executions>

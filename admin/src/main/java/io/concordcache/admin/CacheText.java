@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Parses and formats cache definitions for the command line and the HTTP API.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class CacheText {
     private CacheText() {}
 

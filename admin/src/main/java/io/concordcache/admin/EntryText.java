@@ -17,9 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Converts keys and values between text and the bytes that JCache stores. Unmarshals only short forms and harmless JDK
  * classes, and never loads an application class.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class EntryText {
     /** The maximum of {@code limits.value}. */
     private static final int MAX_VALUE_BYTES = 128 << 20;

@@ -79,13 +79,13 @@ class ApiPageTest {
     }
 
     @Test
-    void thePageListsDeprecatedTypesSeparately() throws IOException {
+    void thePageListsImplementationTypesSeparately() throws IOException {
         String page = page();
-        List<String> deprecated = typesIn(page.substring(page.indexOf("## Deprecated types")));
+        List<String> internal = typesIn(page.substring(page.lastIndexOf("\n## ")));
         for (String type : api()) {
-            assertThat(deprecated.contains(type))
-                    .as("whether the page lists %s as deprecated", type)
-                    .isEqualTo(source(type).contains("\n@Deprecated"));
+            assertThat(internal.contains(type))
+                    .as("whether the page lists %s as internal", type)
+                    .isEqualTo(source(type).contains("<b>Internal to Concord;"));
         }
     }
 

@@ -19,9 +19,8 @@ import org.jspecify.annotations.Nullable;
  * cache with a {@link #changesRule changed rule} sends the TTL explicitly, see {@link #life}. Hibernate regions are the exception, see
  * {@link FeatureLevel#REGION_TTL}.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class Amendment {
     private static final String OWN = "amendment.";
     private static final String CACHE = OWN + "cache";

@@ -5,12 +5,12 @@ import java.util.List;
 /**
  * The result of applying a {@link LogEntry}.
  *
+ * <p><b>Internal to Concord; not for use by applications.</b>
+ *
  * @param outcomes the outcomes of each command, in order; empty unless the result is {@link Result#APPLIED} or
  *     {@link Result#REPEATED}
  * @param changes in the order in which they happened; only expirations unless the result is {@link Result#APPLIED}
- * @deprecated Internal to Concord; not for use by applications.
  */
-@Deprecated(since = "0.3.0")
 public record Applied(Result result, List<List<Outcome>> outcomes, List<Change> changes) {
 
     /** The result of deduplicating the entry by its client's sequence number. */

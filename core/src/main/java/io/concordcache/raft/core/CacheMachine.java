@@ -10,9 +10,8 @@ import java.util.function.Predicate;
  * The replicated state machine: applies log entries in order. Deterministic. Confined to one thread, except for the
  * read methods of its {@link #state()}.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class CacheMachine {
     /**
      * A session expires, with its outcomes, after this idle time on the replicated clock. Even if that clock jumps, no

@@ -8,9 +8,8 @@ import org.jspecify.annotations.Nullable;
  * Reads one cache of a {@link CacheState} without looking it up each time. Stays valid when the cache is cleared, and
  * returns no entries once it is destroyed. Thread-safe.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class CacheReader {
     private static final int MAX_PREFIXES = 1024;
 

@@ -19,9 +19,8 @@ import org.jspecify.annotations.Nullable;
  * single key is atomic. A caller that reads several keys must itself exclude {@link Command#isAtomicOverKeys()
  * multi-key commands}.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class CacheState {
     /** A chunked command is discarded unless all chunks arrive within this time on the replicated clock. */
     static final long TRANSFER_MILLIS = 60_000;

@@ -3,9 +3,8 @@ package io.concordcache.raft.core;
 /**
  * The id of a client session. {@link Command.Register} assigns it, and it is never reused.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public record ClientId(long high, long low) implements Comparable<ClientId> {
     /** The id of a client without a session, which can only register. */
     public static final ClientId NONE = new ClientId(0, 0);

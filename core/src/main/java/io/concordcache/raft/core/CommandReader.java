@@ -4,9 +4,8 @@ package io.concordcache.raft.core;
  * Decodes a command that was reassembled from chunks, so that the core does not depend on the wire format. Must be a
  * pure function.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 @FunctionalInterface
 public interface CommandReader {
     /** Decodes a command. Throws if the bytes are not a command known to this release, which stops the replica. */

@@ -9,9 +9,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * <p>The eviction policy of a bounded cache exists on the leader only. It is counted on every member, since any may
  * become the leader.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 @SuppressWarnings("EnumOrdinal") // only indexes an in-memory array
 public final class Footprint {
     /** The overhead of an empty cache: its definition, reader and revisions. */

@@ -13,9 +13,8 @@ import java.util.List;
  * nothing is predicted if a command between the two may have changed the key. Thus no condition ever holds wrongly. Not
  * thread-safe.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class Forecast {
     private long last = Stamp.ZERO;
 

@@ -3,11 +3,11 @@ package io.concordcache.raft.core;
 /**
  * How a JVM lays objects out, for estimates of heap use. Estimates are local to a member: they never affect how the log is applied.
  *
+ * <p><b>Internal to Concord; not for use by applications.</b>
+ *
  * @param referenceBytes 4 with compressed references, else 8
  * @param regionBytes size of a G1 region, which no small object crosses and no large one shares; 0 for other collectors
- * @deprecated Internal to Concord; not for use by applications.
  */
-@Deprecated(since = "0.3.0")
 public record HeapLayout(int referenceBytes, long regionBytes) {
     /** A heap below 32 GB, without regions. */
     public static final HeapLayout COMPRESSED = new HeapLayout(4, 0);

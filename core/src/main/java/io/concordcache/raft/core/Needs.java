@@ -4,9 +4,8 @@ package io.concordcache.raft.core;
  * Collects the permissions that a request requires. The caller must have all of them; a request that reports none is
  * open to all.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public interface Needs {
     void role(Role role, long cacheId);
 

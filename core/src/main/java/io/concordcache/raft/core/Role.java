@@ -3,9 +3,8 @@ package io.concordcache.raft.core;
 /**
  * A permission on a cache. No role implies another.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public enum Role {
     /** Read entries and subscribe to changes. */
     READ,

@@ -19,9 +19,8 @@ import org.jspecify.annotations.Nullable;
  * transfers, caches and soft locks by id; keys as unsigned bytes. One other thread may read it while entries are
  * applied. {@link #close()} stops the state machine from retaining entries for it.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class StateView implements AutoCloseable {
 
     /** Receives the contents of a view, in order. */

@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Exposes a store as a {@link StoreMXBean} in the platform MBean server.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class StoreBean implements StoreMXBean {
     private static final String CLIENT = "client";
 

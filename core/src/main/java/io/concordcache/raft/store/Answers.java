@@ -11,9 +11,8 @@ import java.util.concurrent.TimeoutException;
 /**
  * Waits for the outcomes of {@link CacheStore#submit submitted} commands.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class Answers {
     /** Extra wait beyond the operation timeout, so that the store's own timeout error arrives first. */
     private static final long GRACE_MILLIS = 400;

@@ -5,9 +5,8 @@ package io.concordcache.raft.store;
  * index. Each has an account and may use what the others leave free. The pool only counts; the owner of an account
  * enforces its limit. Thread-safe.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class BufferPool implements AutoCloseable {
     private static final double SHARE_OF_BUFFERS = 0.4;
 

@@ -10,9 +10,8 @@ import java.util.function.Supplier;
 /**
  * Registry of the access statistics of a store's caches, by cache name. Thread-safe.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class CacheUses {
     /** Compared by identity, because the same supplier may be registered twice. */
     private static final class Registration {

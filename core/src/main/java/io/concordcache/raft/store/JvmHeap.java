@@ -7,9 +7,8 @@ import java.lang.management.ManagementFactory;
 /**
  * Describes the heap of this JVM. Thread-safe.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class JvmHeap {
     private static final long COMPRESSED_REFERENCES_LIMIT = 32L << 30;
 

@@ -13,9 +13,8 @@ import java.util.function.Supplier;
  * <p>A member gives 85 % to replicated data, 10 % to buffers, and 5 % plus any unused data share to near caches. A
  * client has no data.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class MemoryBudget implements AutoCloseable {
     /** Times {@link #DATA_SHARE}, slightly more than the half of the heap that the sizing rule gives to entries. */
     private static final double MEMBER_DEFAULT = 0.65;

@@ -10,9 +10,8 @@ import java.util.function.LongSupplier;
  * equal shares. The weight of an idle cache doubles with each generation in which it is unused, so a single busy cache
  * can take the whole limit. Thread-safe.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class NearCachePool {
     /** A trim frees this fraction of the limit in addition, so that not every insertion needs one. */
     private static final int SLACK_DIVISOR = 64;

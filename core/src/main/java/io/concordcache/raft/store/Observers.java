@@ -11,9 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Times operations and notifies the {@link StoreObserver}s of a store. Does not read the clock if there are none.
  * Thread-safe.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class Observers {
     private final List<StoreObserver> all = new CopyOnWriteArrayList<>();
 

@@ -12,9 +12,8 @@ import java.util.function.Consumer;
 /**
  * Registry of a store's change listeners, by cache id. Thread-safe; changes are published by one thread.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class Subscriptions {
     /** Compared by identity, to distinguish two subscriptions of one listener. */
     private static final class Listener {

@@ -13,9 +13,8 @@ import java.util.function.Function;
  *
  * <p>Only one thread at a time may submit; see {@link CacheStore#submit(Command.Write, Succession)}.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class Succession {
     /** A version that no entry has. */
     private static final long NONE = 0;

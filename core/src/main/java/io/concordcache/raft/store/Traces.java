@@ -7,9 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the optional {@link Tracing} of one store; calls create no spans if there is none. Thread-safe.
  *
- * @deprecated Internal to Concord; not for use by applications.
+ * <p><b>Internal to Concord; not for use by applications.</b>
  */
-@Deprecated(since = "0.3.0")
 public final class Traces {
     private volatile @Nullable Tracing tracing;
 

@@ -54,6 +54,7 @@ enum Page {
     QUOTE("Quote", (session, id) -> session.find(Quote.class, id).author != null),
     COUNTER("Counter", (session, id) -> session.find(Counter.class, id).version),
     HEADLINE("Headline", (session, id) -> session.find(Headline.class, id)),
+    @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
     LOGIN("Account", (session, id) -> session.bySimpleNaturalId(Account.class).load("user" + id) != null),
     ALIASES("Account.aliases", (session, id) -> sorted(session.find(Account.class, id).aliases)),
     TOKEN("Token", (session, id) -> session.find(Token.class, uuid(id).toUpperCase(Locale.ROOT)).uses);

@@ -222,6 +222,7 @@ class RoundTripsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {100, 1_000})
+    @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
     void insertsAndDeletesWaitForALockAndAnUnlock(int size) {
         Cost insert = cost(
                 client,

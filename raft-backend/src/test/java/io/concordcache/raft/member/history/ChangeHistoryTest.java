@@ -22,7 +22,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation") // internal API
 class ChangeHistoryTest {
     private static final ClusterId ID = new ClusterId(1, 0);
     private static final int MB = 1 << 20;

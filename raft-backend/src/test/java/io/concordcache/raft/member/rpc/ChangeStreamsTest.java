@@ -141,7 +141,6 @@ class ChangeStreamsTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // internal API
     void aFilteredStreamIsVisitedOnlyForItsChangesAndForRequestedProgress() {
         Connection quiet = new Connection();
         ChangeStream stream = open(2, quiet, new StreamFilter(7, Set.of(Change.Kind.REMOVED), false));
