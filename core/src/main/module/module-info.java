@@ -18,10 +18,8 @@ open module io.concordcache.raft {
     exports io.concordcache.raft.commit;
     exports io.concordcache.raft.config;
     exports io.concordcache.raft.core;
-    exports io.concordcache.raft.evict;
     exports io.concordcache.raft.files;
     exports io.concordcache.raft.jdbc;
-    exports io.concordcache.raft.lease;
     exports io.concordcache.raft.log;
     exports io.concordcache.raft.management;
     exports io.concordcache.raft.near;

@@ -41,15 +41,15 @@ public enum Canary {
             CanaryScenario.noFault(ReadLeaseOption.LONG)),
     /** A client serves linearizable reads from invalidated near-cache entries. */
     IGNORED_DROPS(
-            Map.of("io/concordcache/raft/lease/LeasedNearCache", List.of("drop")),
+            Map.of("io/concordcache/raft/near/LeasedNearCache", List.of("drop")),
             CanaryScenario.noFault(ReadLeaseOption.LONG)),
     /** A client resumes a lapsed lease without the invalidations that it has missed. */
     UNCHECKED_RESUME(
-            Map.of("io/concordcache/raft/lease/LeasedNearCache", List.of("applyMissed")),
+            Map.of("io/concordcache/raft/near/LeasedNearCache", List.of("applyMissed")),
             CanaryScenario.lostLease(CanaryScenario.Cluster.MEMBER_AND_CLIENT, Fault.Kind.IDLE_CLIENT)),
     /** A client serves the entries of an earlier lease without revalidating them. */
     NO_REVALIDATION(
-            Map.of("io/concordcache/raft/lease/LeasedNearCache$CacheView", List.of("get/==")),
+            Map.of("io/concordcache/raft/near/LeasedNearCache$CacheView", List.of("get/==")),
             CanaryScenario.lostLease(CanaryScenario.Cluster.THREE_MEMBERS_AND_CLIENT, Fault.Kind.SWITCH_SERVER)),
     /** A member acknowledges a log entry before its clients have invalidated the affected keys. */
     EARLY_CONFIRM(

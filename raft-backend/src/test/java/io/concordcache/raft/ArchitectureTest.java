@@ -116,7 +116,7 @@ class ArchitectureTest {
     static final ArchRule THE_STORE_SPI_USES_THE_CORE = uses("store", "core");
 
     @ArchTest
-    static final ArchRule EVICT_USES_THE_CORE = uses("evict", "core");
+    static final ArchRule EVICT_USES_THE_STORE_SPI = uses("evict", "store", "core");
 
     @ArchTest
     static final ArchRule MARSHAL_KNOWS_NO_STORE = uses("marshal", "bytes");
@@ -125,7 +125,7 @@ class ArchitectureTest {
     static final ArchRule NEAR_USES_THE_STORE_SPI = uses("near", "store", "core");
 
     @ArchTest
-    static final ArchRule LEASE_USES_THE_CORE = uses("lease", "core");
+    static final ArchRule LEASE_USES_THE_CORE_AND_NEAR_CACHES = uses("lease", "near", "core");
 
     @ArchTest
     static final ArchRule TLS_USES_THE_STORE_SPI = uses("tls", "store");
@@ -181,6 +181,7 @@ class ArchitectureTest {
             "marshal",
             "tls",
             "access",
+            "near",
             "lease");
 
     @ArchTest
@@ -199,6 +200,7 @@ class ArchitectureTest {
             "marshal",
             "tls",
             "access",
+            "near",
             "lease",
             "evict");
 
@@ -214,9 +216,7 @@ class ArchitectureTest {
             "core",
             "wire",
             "tls",
-            "near",
-            "lease",
-            "evict");
+            "near");
 
     @ArchTest
     static final ArchRule CONFIG_USES_THE_STORE_SPI_AND_WHAT_IT_SETS =
@@ -226,12 +226,15 @@ class ArchitectureTest {
     static final ArchRule NODE_KNOWS_NEITHER_MEMBERS_NOR_CLIENTS = uses("node", "store", "settings", "management");
 
     @ArchTest
-    static final ArchRule THE_MOVE_PROTOCOL_USES_VALUES = uses("shard.plan", "store", "core");
+    static final ArchRule PLACEMENT_USES_VALUES = uses("shard.plan", "store", "core");
+
+    @ArchTest
+    static final ArchRule THE_MOVE_PROTOCOL_USES_VALUES = uses("shard.move", "shard.plan", "store", "core");
 
     @ArchTest
     static final ArchRule THE_MOVE_PROTOCOL_HAS_NO_CLOCK_OR_THREAD = noClasses()
             .that()
-            .resideInAPackage(R + "shard.plan")
+            .resideInAnyPackage(R + "shard.plan", R + "shard.move")
             .should()
             .dependOnClassesThat(belongToAnyOf(System.class, Thread.class, Random.class)
                     .or(resideInAnyPackage("java.util.concurrent..", "java.time", R + "log..")));

@@ -1,11 +1,11 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.lease.Invalidation;
-import io.concordcache.raft.lease.LeasedNearCache;
-import io.concordcache.raft.lease.RecentReads;
-import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.link.ResponseMapper;
+import io.concordcache.raft.near.Invalidation;
+import io.concordcache.raft.near.LeasedNearCache;
+import io.concordcache.raft.near.RecentReads;
+import io.concordcache.raft.near.SubLeaseGrant;
 import io.concordcache.raft.node.ExitHook;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Member;
@@ -225,7 +225,7 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
     private void release(@Nullable Member before) {
         protocol = Protocol.UNKNOWN;
         long ended = copies.abandonLease();
-        if (before != null && ended != SubLeases.NONE) {
+        if (before != null && ended != SubLeaseGrant.NO_LEASE) {
             lastRelease = channels.call(before, new Request.InvalidationAck(ended, 0, false), TIMEOUT);
         }
     }
@@ -234,19 +234,19 @@ final class ClientLease implements MemberChannels.Listener, ExitHook.Task {
     private CompletableFuture<?> onLeaseResponse(Member asked, LeasedNearCache.LeaseRequest ask, Response response) {
         long now = System.nanoTime();
         if (response instanceof Response.LeaseGrant granted) {
-            boolean isLease = granted.lease() != SubLeases.NONE;
+            boolean isLease = granted.lease() != SubLeaseGrant.NO_LEASE;
             long nanos = isLease ? Math.min(granted.nanos(), longest) : granted.nanos();
             Response.Invalidate surplus = granted.surplus();
             copies.granted(
                     ask,
-                    new SubLeases.Granted(granted.lease(), nanos, surplus == null ? null : invalidation(surplus)),
+                    new SubLeaseGrant(granted.lease(), nanos, surplus == null ? null : invalidation(surplus)),
                     now);
             if (surplus != null) {
                 acknowledge(asked, surplus, true);
             }
         } else if (response instanceof Response.Failed failed && failed.kind() == Response.Failed.Kind.REJECTED) {
             long pause = ResponseMapper.isAccessDenied(response) ? DENIED_NANOS : UNKNOWN_NANOS;
-            copies.granted(ask, new SubLeases.Granted(SubLeases.NONE, pause, null), now);
+            copies.granted(ask, new SubLeaseGrant(SubLeaseGrant.NO_LEASE, pause, null), now);
         } else {
             copies.failed(ask, now);
             servers.failOver(asked);

@@ -1,9 +1,9 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.evict.ReadBuffer;
 import io.concordcache.raft.link.MemberChannels;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.ReadBuffer;
 import io.concordcache.raft.wire.Request;
 import java.time.Duration;
 import java.util.ArrayList;

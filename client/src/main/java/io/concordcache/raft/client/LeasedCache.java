@@ -2,10 +2,10 @@ package io.concordcache.raft.client;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.lease.LeasedNearCache;
-import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.near.HeapEstimator;
+import io.concordcache.raft.near.LeasedNearCache;
 import io.concordcache.raft.near.NearCacheMap;
+import io.concordcache.raft.near.SubLeaseGrant;
 import io.concordcache.raft.store.NearCachePool;
 import io.concordcache.raft.wire.Request;
 import java.util.ArrayList;
@@ -83,7 +83,7 @@ final class LeasedCache {
                     awaited.add(revalidation.done);
                 }
             });
-        } else if (lease.nearCache().leaseNumber() == SubLeases.NONE) {
+        } else if (lease.nearCache().leaseNumber() == SubLeaseGrant.NO_LEASE) {
             awaited.add(leased);
         }
         return CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new));

@@ -2,9 +2,9 @@ package io.concordcache.raft.client;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.lease.EntryDigest;
-import io.concordcache.raft.lease.LeasedNearCache;
-import io.concordcache.raft.lease.SubLeases;
+import io.concordcache.raft.near.EntryDigest;
+import io.concordcache.raft.near.LeasedNearCache;
+import io.concordcache.raft.near.SubLeaseGrant;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.wire.Request;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ final class LeasedRead {
                 keys,
                 items.stream().map(Item::version).toList(),
                 wanted,
-                first == null ? SubLeases.NONE : first.lease());
+                first == null ? SubLeaseGrant.NO_LEASE : first.lease());
     }
 
     Request.ConditionalRead request() {
@@ -65,7 +65,7 @@ final class LeasedRead {
     static Request unconditional(Request.ConditionalRead request) {
         Request.Read read = new Request.Read(
                 request.cacheId(), request.keys().subList(0, request.wanted()), ReadLevel.LINEARIZABLE, 0);
-        return request.lease() == SubLeases.NONE ? read : new Request.ReadUnderLease(read, request.lease());
+        return request.lease() == SubLeaseGrant.NO_LEASE ? read : new Request.ReadUnderLease(read, request.lease());
     }
 
     /** Updates the near cache. Returns the wanted entries, or null if the response does not determine them. */

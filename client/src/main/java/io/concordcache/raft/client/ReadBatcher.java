@@ -3,8 +3,8 @@ package io.concordcache.raft.client;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.link.MemberChannels;
+import io.concordcache.raft.near.SubLeaseGrant;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreUnavailableException;
@@ -77,7 +77,7 @@ final class ReadBatcher {
         long began = System.nanoTime();
         servers.checkAvailable(ReadLevel.LINEARIZABLE, began);
         ReadResult found = await(
-                submit(new Request.ConditionalRead(cacheId, List.of(key), List.of(0L), 1, SubLeases.NONE)),
+                submit(new Request.ConditionalRead(cacheId, List.of(key), List.of(0L), 1, SubLeaseGrant.NO_LEASE)),
                 batchTimeout,
                 began);
         return (found != null ? found.entries() : retry(cacheId, List.of(key), began)).get(0);

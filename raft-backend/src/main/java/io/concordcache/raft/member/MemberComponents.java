@@ -2,7 +2,6 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.access.AccessFileWatcher;
 import io.concordcache.raft.commit.CircuitBreaker;
-import io.concordcache.raft.commit.ExpiryTicker;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.commit.LifecycleLogger;

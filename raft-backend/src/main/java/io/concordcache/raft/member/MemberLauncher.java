@@ -1,6 +1,6 @@
 package io.concordcache.raft.member;
 
-import io.concordcache.raft.log.RatisLogging;
+import io.concordcache.raft.log.ratis.RatisLogging;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.compress.Compression;
 import io.concordcache.raft.member.identity.IncarnationFiles;

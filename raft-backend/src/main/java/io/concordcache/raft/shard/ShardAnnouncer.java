@@ -9,7 +9,7 @@ import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.MemberSettings;
-import io.concordcache.raft.shard.plan.AnnouncementPolicy;
+import io.concordcache.raft.shard.move.AnnouncementPolicy;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.shard.route.ShardConnector;
 import io.concordcache.raft.store.CacheStore;

@@ -14,7 +14,7 @@ import io.concordcache.raft.core.SlotSet;
 import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.SizeLimits;
-import io.concordcache.raft.shard.plan.TopologyChanges;
+import io.concordcache.raft.shard.move.TopologyChanges;
 import io.concordcache.raft.shard.route.RoutingStore;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.MemoryLimit;

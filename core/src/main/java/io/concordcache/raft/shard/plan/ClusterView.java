@@ -116,7 +116,7 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
     }
 
     /** Returns the definition to send to a shard. It omits a changed expiry that the shard could not update later. */
-    CacheInfo definitionFor(long shardId, ShardState.PartitionState cache) {
+    public CacheInfo definitionFor(long shardId, ShardState.PartitionState cache) {
         CacheInfo info = cache.info();
         return storesExpiry(shardId) ? info : new CacheInfo(info.id(), Amendment.plain(info.definition()));
     }
@@ -173,7 +173,7 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
     }
 
     /** Returns the timestamp at which the source released a staged move; 0 if it is not known to have. */
-    long releaseOf(Partition.Incoming staged, long partitionId) {
+    public long releaseOf(Partition.Incoming staged, long partitionId) {
         Partition source = partition(staged.source(), partitionId);
         Partition.Outgoing move = source == null ? null : source.outgoing();
         return move != null && move.move() == staged.move() ? move.released() : 0;
@@ -191,11 +191,11 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
     }
 
     /** Returns whether a shard is enrolled, or will be before this round moves slots. */
-    boolean recordsWrites(long shardId) {
+    public boolean recordsWrites(long shardId) {
         return state(shardId).registry().isEnrolled() || (canRecover(Topology.HOME) && canRecover(shardId));
     }
 
-    boolean canRecover(long shardId) {
+    public boolean canRecover(long shardId) {
         return state(shardId).level() >= FeatureLevel.SHARD_RECOVERY;
     }
 
@@ -209,7 +209,7 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
     }
 
     /** Returns whether a shard with durability {@code memory} has restarted empty, so that its data exists nowhere. */
-    boolean hasLostMemory(long shardId) {
+    public boolean hasLostMemory(long shardId) {
         return isReplaced(shardId) && home().registry().group(shardId).isInMemory();
     }
 
@@ -221,7 +221,7 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
     }
 
     /** Returns a view of the home shard and the others that can take part in moves. */
-    ClusterView usable() {
+    public ClusterView usable() {
         Map<Long, ShardState> kept = new TreeMap<>(states);
         kept.keySet().removeIf(id -> id != Topology.HOME && (state(id).isSuspended() || hasLostDirectories(id)));
         return new ClusterView(topology, placement, kept);
@@ -239,7 +239,7 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
     }
 
     /** Returns the shards whose registry or copy of the topology is outdated, the home shard first. */
-    List<Topology.Shard> toEnroll() {
+    public List<Topology.Shard> toEnroll() {
         if (!canRecover(Topology.HOME) || home().isSuspended()) {
             return List.of();
         }
@@ -252,7 +252,7 @@ public record ClusterView(Topology topology, SlotPlacement placement, Map<Long, 
     }
 
     /** Returns whether a group is this shard, and owns slots. */
-    boolean hasDataOf(Topology.Shard shard, ShardState group) {
+    public boolean hasDataOf(Topology.Shard shard, ShardState group) {
         return group.identity().homeId() == home().identity().homeId()
                 && group.identity().shardId() == shard.id()
                 && group.partitions().stream()

@@ -1,5 +1,5 @@
 /**
- * The placement of hash slots and the move protocol, without clocks, threads or I/O. Internal: not part of the public API.
+ * The current and the intended placement of hash slots, without clocks, threads or I/O. Internal: not part of the public API.
  */
 @NullMarked
 package io.concordcache.raft.shard.plan;

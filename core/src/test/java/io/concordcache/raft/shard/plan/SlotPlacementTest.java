@@ -56,7 +56,9 @@ class SlotPlacementTest {
     void onlyTheShareOfTheAddedOrRemovedShardMoves(String name) {
         Topology topology = topologyOf(5);
         SlotPlacement with = new SlotPlacement(topology);
-        SlotPlacement without = new SlotPlacement(TopologyChanges.remove(topology, name));
+        SlotPlacement without = new SlotPlacement(topology.next(topology.shards().stream()
+                .map(shard -> shard.name().equals(name) ? shard.in(Topology.State.LEAVING) : shard)
+                .toList()));
         SlotSet moving = with.shareOf(topology.shard(name).id());
 
         assertThat(without.shareOf(topology.shard(name).id())).isEqualTo(SlotSet.NONE);

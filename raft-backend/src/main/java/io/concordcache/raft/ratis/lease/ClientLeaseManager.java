@@ -10,10 +10,11 @@ import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.files.DurableFiles;
 import io.concordcache.raft.lease.IndexBudget;
-import io.concordcache.raft.lease.Invalidation;
 import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.log.LimitedExecutor;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.near.Invalidation;
+import io.concordcache.raft.near.SubLeaseGrant;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.statemachine.LogObserver;
 import io.concordcache.raft.store.BufferPool;
@@ -157,17 +158,17 @@ public final class ClientLeaseManager implements LogObserver {
         return grant(client, caller, granting -> granting.renew(client, lease, System.nanoTime()));
     }
 
-    private Response.LeaseGrant grant(String client, Caller caller, Function<SubLeases, SubLeases.Granted> renewal) {
+    private Response.LeaseGrant grant(String client, Caller caller, Function<SubLeases, SubLeaseGrant> renewal) {
         SubLeases granting = leases;
         if (granting == null || ended || !ensureMarker()) {
-            return new Response.LeaseGrant(SubLeases.NONE, REFUSAL_BACKOFF.toNanos(), null);
+            return new Response.LeaseGrant(SubLeaseGrant.NO_LEASE, REFUSAL_BACKOFF.toNanos(), null);
         }
         long now = System.nanoTime();
         Client known = clients.computeIfAbsent(client, name -> new Client(caller, now, sender));
         known.caller = caller;
         known.asked = now;
         clients.values().removeIf(each -> now - each.asked > MAX_IDLE_PERIODS * longest.toNanos());
-        SubLeases.Granted granted = renewal.apply(granting);
+        SubLeaseGrant granted = renewal.apply(granting);
         Invalidation surplus = granted.surplus();
         return new Response.LeaseGrant(granted.lease(), granted.nanos(), surplus == null ? null : response(surplus));
     }
