@@ -83,7 +83,6 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
 
     private static final long CACHES_PROBE_MILLIS = 500;
     private static final int IDLE_REFRESH_INTERVALS = 4;
-    private static final long LAST_REPORT_MILLIS = 100;
 
     private final ClientSettings settings;
     private final @Nullable Tls tls;
@@ -114,9 +113,8 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     private final boolean ownsMemory;
     private final CacheUses uses = new CacheUses();
     private final SqlChangeSources sqlChanges = new SqlChangeSources();
-    private final RegionReporter regionReporter = new RegionReporter();
     private final ClientCounters counters = new ClientCounters();
-    private final UsageReporter usageReporter = new UsageReporter(counters, RoleUses.of(this)::now);
+    private final UsageReporter usageReporter;
 
     /** Includes the counters of this client's shards, also of removed ones, so that the totals never decrease. */
     private final List<ClientCounters> allCounters = new CopyOnWriteArrayList<>(List.of(counters));
@@ -232,6 +230,11 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
         servers = new ServerPool(settings.servers(), channels, this::checkOpen, breaker);
         channels.watchHistory(servers.log());
         relays = channels.relayThrough(servers::byPreference);
+        usageReporter = new UsageReporter(
+                counters,
+                uses::now,
+                RoleUses.of(this)::now,
+                (member, report) -> channels.callWhenConnected(member, report, ServerPool.REFRESH_INTERVAL));
         admin = new ClientAdmin(servers, channels, settings.operationTimeout());
         scheduler = StoreThreads.timer("concord-client-timer");
         Supplier<GroupCommit> newCommit = () -> new GroupCommit(
@@ -330,43 +333,8 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     private void refreshMembers() {
         long idle = counters.idleIntervals.incrementAndGet();
         if (idle < IDLE_REFRESH_INTERVALS || idle % IDLE_REFRESH_INTERVALS == 0 || servers.needsForwarding()) {
-            var unused = servers.refreshAsync(nextProbe()).thenAcceptAsync(this::reportUsage, scheduler);
+            var unused = servers.refreshAsync(usageReporter.nextProbe()).thenAcceptAsync(usageReporter::report, scheduler);
         }
-    }
-
-    private Request nextProbe() {
-        synchronized (regionReporter) {
-            return regionReporter.nextProbe(uses.now());
-        }
-    }
-
-    /** Reports to a member that has just responded, so that counts outlast an outage. */
-    private void reportUsage(Member responding) {
-        var unused = sendReports(responding, usageReporter.nextReports());
-    }
-
-    /** Keeps the counts of a short job, and waits only briefly for that. */
-    private void reportBeforeClosing() {
-        List<Request> reports = new ArrayList<>(usageReporter.nextReports());
-        if (nextProbe() instanceof Request.ReportingProbe regions) {
-            reports.add(regions);
-        }
-        if (reports.isEmpty() || servers.isInOutage()) {
-            return;
-        }
-        try {
-            sendReports(servers.current(), reports).get(LAST_REPORT_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException | StoreException e) {
-            // only statistics are lost
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private CompletableFuture<Void> sendReports(Member member, List<Request> reports) {
-        return CompletableFuture.allOf(reports.stream()
-                .map(report -> channels.callWhenConnected(member, report, ServerPool.REFRESH_INTERVAL))
-                .toArray(CompletableFuture<?>[]::new));
     }
 
     private CompletableFuture<Applied> append(LogEntry entry) {
@@ -801,7 +769,9 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
             return;
         }
         log.stopped();
-        reportBeforeClosing();
+        if (!servers.isInOutage()) {
+            usageReporter.reportBeforeClosing(servers.current());
+        }
         breaker.close();
         commit.close();
         lockCommit.close();
