@@ -39,11 +39,6 @@ public record TlsSettings(
         }
     }
 
-    /** Returns settings for PEM files. */
-    public static TlsSettings pem(Path certificate, Path key, Path trust) {
-        return new TlsSettings(certificate, key, null, null, null, trust, true);
-    }
-
     /** Whether this node has a certificate to present. */
     public boolean hasCertificate() {
         return certificate != null || keystore != null;

@@ -161,14 +161,6 @@ public final class CommandCodec {
         return entry;
     }
 
-    /** Decodes a client's request into an entry with the given leader time. */
-    public static LogEntry decodeRequest(ByteBuffer bytes, long leaderMillis) {
-        ByteReader in = new ByteReader(bytes);
-        LogEntry entry = readRequest(in, leaderMillis);
-        in.expectEnd();
-        return entry;
-    }
-
     static LogEntry readRequest(ByteReader in, long leaderMillis) {
         int version = in.readByte();
         if (version != VERSION) {

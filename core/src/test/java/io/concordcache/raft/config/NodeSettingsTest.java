@@ -10,7 +10,7 @@ import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.Secret;
 import io.concordcache.raft.tls.SecuritySettings;
-import io.concordcache.raft.tls.TlsSettings;
+import io.concordcache.raft.tls.TestCa;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -95,7 +95,7 @@ class NodeSettingsTest extends LoaderFixture {
                         .node();
         assertThat(node.security())
                 .isEqualTo(new SecuritySettings(
-                        TlsSettings.pem(Path.of("/c"), Path.of("/k"), Path.of("/t")),
+                        TestCa.pemSettings(Path.of("/c"), Path.of("/k"), Path.of("/t")),
                         true,
                         null,
                         SecuritySettings.Limits.DEFAULT));

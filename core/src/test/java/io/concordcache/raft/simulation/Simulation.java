@@ -456,8 +456,10 @@ class Simulation {
             network.remove(which);
         }
         if (random.nextInt(6) > 0) {
-            LogEntry entry = CommandCodec.decodeRequest(request.bytes.duplicate(), leader.clock());
-            tail.add(new Placed(array(CommandCodec.encode(entry)), request));
+            ByteBuffer entry = ByteBuffer.allocate(Long.BYTES + request.bytes.remaining())
+                    .putLong(leader.clock())
+                    .put(request.bytes.duplicate());
+            tail.add(new Placed(entry.array(), request));
         }
     }
 

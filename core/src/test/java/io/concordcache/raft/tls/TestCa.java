@@ -70,7 +70,7 @@ public final class TestCa {
         replace(directory.resolve("certificate.pem"), pem("CERTIFICATE", issued.certificate));
         replace(directory.resolve("key.pem"), pem("PRIVATE KEY", issued.key.getEncoded()));
         replace(directory.resolve("trust.pem"), pem("CERTIFICATE", certificate));
-        return TlsSettings.pem(
+        return pemSettings(
                 directory.resolve("certificate.pem"), directory.resolve("key.pem"), directory.resolve("trust.pem"));
     }
 
@@ -203,5 +203,10 @@ public final class TestCa {
             out.writeBytes(part);
         }
         return out.toByteArray();
+    }
+
+    /** Returns settings for PEM files. */
+    public static TlsSettings pemSettings(Path certificate, Path key, Path trust) {
+        return new TlsSettings(certificate, key, null, null, null, trust, true);
     }
 }

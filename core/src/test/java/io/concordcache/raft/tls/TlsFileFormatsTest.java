@@ -297,7 +297,7 @@ class TlsFileFormatsTest {
         Certificate trusted = certificate(Files.readAllBytes(file("trust.pem")));
         Path binary = Files.write(file("trust.der"), trusted.getEncoded());
         Files.write(file("certificate.der"), own.certificate());
-        read(TlsSettings.pem(file("certificate.der"), file("key.pem"), binary));
+        read(TestCa.pemSettings(file("certificate.der"), file("key.pem"), binary));
 
         for (String kind : List.of("JKS", "PKCS12")) {
             KeyStore store = KeyStore.getInstance(kind);
@@ -375,7 +375,7 @@ class TlsFileFormatsTest {
         refused(withPassword(stored, PASSWORD), "own.p12 cannot be opened", "non-ASCII characters");
         openssl("pkcs12", "-export", "-nokeys", "-in", "trust.pem", "-out", "trust.p12", "-passout", "pass:x");
         refused(
-                withPassword(TlsSettings.pem(file("certificate.pem"), file("key.pem"), file("trust.p12")), "x"),
+                withPassword(TestCa.pemSettings(file("certificate.pem"), file("key.pem"), file("trust.p12")), "x"),
                 "trust.p12 holds no certificate that is marked as trusted",
                 "openssl pkcs12",
                 "keytool -importcert");

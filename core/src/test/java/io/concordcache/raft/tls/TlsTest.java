@@ -49,7 +49,7 @@ class TlsTest {
         Path other = directory.resolve("other");
         authority.write(other, authority.issue("b", "b.example"));
         refused(
-                () -> load(TlsSettings.pem(
+                () -> load(TestCa.pemSettings(
                         directory.resolve("certificate.pem"), other.resolve("key.pem"), settings.trust())),
                 "certificate.pem",
                 "CN=a",

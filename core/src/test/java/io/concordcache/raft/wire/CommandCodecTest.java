@@ -49,12 +49,12 @@ class CommandCodecTest {
     @Property(tries = 200)
     void theLeaderPrependsItsTimestamp(@ForAll("entries") LogEntry entry, @ForAll long millis) {
         ByteBuffer request = CommandCodec.encodeRequest(entry);
-        assertThat(CommandCodec.decodeRequest(request.duplicate(), millis)).isEqualTo(entry.at(millis));
         ByteBuffer whole = ByteBuffer.allocate(Long.BYTES + request.remaining())
                 .putLong(millis)
                 .put(request)
                 .flip();
         assertThat(whole).isEqualTo(CommandCodec.encode(entry.at(millis)));
+        assertThat(CommandCodec.decode(whole)).isEqualTo(entry.at(millis));
     }
 
     @Property(tries = 500)

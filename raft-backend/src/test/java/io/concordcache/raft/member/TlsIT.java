@@ -150,7 +150,7 @@ class TlsIT {
         TlsSettings foreign = other.write(own.resolve("foreign"), other.issue("client"));
         TlsSettings right = issuedTo("client");
         refused(
-                client().with(TlsSettings.pem(foreign.certificate(), foreign.key(), right.trust())),
+                client().with(TestCa.pemSettings(foreign.certificate(), foreign.key(), right.trust())),
                 "TLS with 127.0.0.",
                 "certificate");
     }
@@ -180,7 +180,7 @@ class TlsIT {
         TlsSettings foreign = namesake.write(own.resolve("foreign"), namesake.issue("client"));
         Path trust = issuedTo("client").trust();
         Member to = members.get(0);
-        try (Tls tls = Tls.open(TlsSettings.pem(foreign.certificate(), foreign.key(), trust));
+        try (Tls tls = Tls.open(TestCa.pemSettings(foreign.certificate(), foreign.key(), trust));
                 Socket socket = slowSocket(to, Duration.ofMillis(100))) {
             socket.getOutputStream().write(RawPeer.MAGIC_TLS);
 
@@ -211,7 +211,7 @@ class TlsIT {
         TlsSettings foreign = other.write(own.resolve("foreign"), other.issue("client"));
         TlsSettings right = issuedTo("client");
         refused(
-                client().with(TlsSettings.pem(right.certificate(), right.key(), foreign.trust())),
+                client().with(TestCa.pemSettings(right.certificate(), right.key(), foreign.trust())),
                 "TLS with 127.0.0.",
                 "tls.trust");
     }

@@ -206,13 +206,6 @@ public final class MemberLog implements RaftLog {
         return closed && !writing.isLocked() && !deleter.isDeleting() && (syncer == null || syncer.isTerminated());
     }
 
-    /** The name that the Javadoc of 0.2.0 published for {@link #isTerminated}. */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public boolean hasEnded() {
-        return isTerminated();
-    }
-
     // Reading
 
     /**
@@ -356,13 +349,6 @@ public final class MemberLog implements RaftLog {
      */
     public boolean commitReported(long term, long index) {
         return commits.contains(term, index) && updateCommitIndex(index, term, false);
-    }
-
-    /** The name that the Javadoc of 0.2.0 published for {@link #commitReported}. */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public boolean commitTold(long term, long index) {
-        return commitReported(term, index);
     }
 
     /**
