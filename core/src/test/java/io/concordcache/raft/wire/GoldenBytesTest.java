@@ -2,6 +2,7 @@ package io.concordcache.raft.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
@@ -25,6 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that bytes written by earlier releases stay readable. The files are append-only: changing a line changes the
@@ -44,7 +47,9 @@ class GoldenBytesTest {
             "snapshot-3-shards.hex",
             "snapshot-4-epochs.hex",
             "snapshot-4-prefixes.hex",
-            "snapshot-4-floors.hex");
+            "snapshot-4-floors.hex",
+            "snapshot-4-partition-expiry.hex",
+            "snapshot-4-evictions.hex");
 
     private static final int MESSAGE_TYPES_OF_0_1_0 = 27; // 15 requests, 12 responses
     private static final String CLUSTER = "cluster";
@@ -319,5 +324,37 @@ class GoldenBytesTest {
         CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot.bin"), bytes), "cluster");
         assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
         assertThat(SnapshotCodecTest.write(GoldenSamples.machineWithPrefixes())).isEqualTo(bytes);
+    }
+
+    /** It has its own file, because the command is readable at level 2 and only its attributes need level 4. */
+    @Test
+    void aDefineWithAChangedExpiryRoundTrips() throws IOException {
+        assertThat(entries(resource("log-entries-4-attributes.txt").lines().toList()))
+                .containsExactly(GoldenSamples.DEFINE_WITH_CHANGED_EXPIRY);
+    }
+
+    @Test
+    void aSnapshotWithThePartitionsChangedExpiryRoundTrips(@TempDir Path directory) throws IOException {
+        byte[] bytes = snapshot("snapshot-4-partition-expiry.hex");
+        CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot.bin"), bytes), CLUSTER);
+        assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
+        assertThat(SnapshotCodecTest.write(GoldenSamples.machineWithChangedExpiry()))
+                .isEqualTo(bytes);
+        CacheDefinition inForce = read.state().cache(GoldenSamples.PARTITION).definition();
+        assertThat(inForce.expiry()).isEqualTo(GoldenSamples.ACCESSED);
+        assertThat(inForce.attributes()).containsEntry("expiry", "by rule");
+    }
+
+    /** The eviction is ten seconds old, and rejects only the extension of an earlier read. */
+    @ParameterizedTest
+    @CsvSource({"15000, false", "5000, true"})
+    void aSnapshotWithAnEvictionRoundTrips(long readAgoMillis, boolean isExtended, @TempDir Path directory)
+            throws IOException {
+        byte[] bytes = snapshot("snapshot-4-evictions.hex");
+        CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot.bin"), bytes), CLUSTER);
+        assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
+        assertThat(SnapshotCodecTest.write(GoldenSamples.machineWithAnEviction()))
+                .isEqualTo(bytes);
+        assertThat(GoldenSamples.extendsAfterTheEviction(read, readAgoMillis)).isEqualTo(isExtended);
     }
 }

@@ -2,6 +2,7 @@ package io.concordcache.raft.wire;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
@@ -11,8 +12,11 @@ import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Partition;
 import io.concordcache.raft.core.PrefixLock;
+import io.concordcache.raft.core.ShardCommand;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.Topology;
 import io.concordcache.raft.core.WriteCheck;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +27,12 @@ final class GoldenSamples {
     private static final long CACHE = 0x0102_0304_0506_0708L;
     private static final Bytes KEY = Bytes.wrap(new byte[] {'k', 'e', 'y'});
     private static final Bytes VALUE = Bytes.wrap(new byte[] {(byte) 0xca, (byte) 0xfe});
+    private static final Map<String, String> CHANGED_EXPIRY =
+            Map.of("amendment.rule", "1500000 1500000 -1", "amendment.policy", "by rule");
+
+    static final long PARTITION = Partition.idOf(CACHE);
+    static final ExpiryRule ACCESSED =
+            new ExpiryRule(Expiry.after(1_500_000), Expiry.after(1_500_000), Expiry.UNCHANGED);
 
     static final List<LogEntry> ENTRIES = List.of(
             entry(new Command.Write(CACHE, KEY, Condition.ANY, new Mutation.Put(VALUE, Expiry.BY_RULE))),
@@ -105,6 +115,8 @@ final class GoldenSamples {
             entry(new Command.Write(
                     CACHE, KEY, Condition.ANY, new Mutation.Put(VALUE, Expiry.UNCHANGED, Expiry.after(6)))));
 
+    static final LogEntry DEFINE_WITH_CHANGED_EXPIRY = entry(definePartition(CHANGED_EXPIRY));
+
     private GoldenSamples() {}
 
     /** Returns a state with the snapshot records of soft locks, read leases and chunked commands. */
@@ -153,6 +165,52 @@ final class GoldenSamples {
         Command unlock = new Command.SoftUnlock(new LockId(7, 2), List.of(), List.of(), floors);
         machine.apply(new LogEntry(1_003, new ClientId(1, 2), 4, 3, List.of(unlock)));
         return machine;
+    }
+
+    /** Returns an added shard whose partition has received a changed expiry rule and policy. */
+    static CacheMachine machineWithChangedExpiry() {
+        return machineAtLevel4(
+                new Command.Sharding(new ShardCommand.Fence(1, Topology.HOME + 1, 1)),
+                definePartition(Map.of()),
+                definePartition(CHANGED_EXPIRY));
+    }
+
+    /** Returns a state whose write history has only the eviction of an old entry with access expiry. */
+    static CacheMachine machineWithAnEviction() {
+        CacheMachine machine = machineAtLevel4(
+                new Command.CreateCache(new CacheDefinition("c", ACCESSED, 10, 1_000, new TreeMap<>())));
+        long cache = machine.state().cache("c").id();
+        Command put = new Command.Write(cache, KEY, Condition.ANY, new Mutation.Put(VALUE, Expiry.BY_RULE));
+        machine.apply(new LogEntry(1_001, new ClientId(1, 2), 3, 2, List.of(put)));
+        Command evict = new Command.Write(cache, KEY, Condition.ANY, Mutation.EVICT);
+        machine.apply(new LogEntry(750_000, new ClientId(1, 2), 4, 3, List.of(evict)));
+        return machine;
+    }
+
+    /** Puts the evicted key again, and returns whether an extension by a reader of the evicted entry then applies. */
+    static boolean extendsAfterTheEviction(CacheMachine machine, long readAgoMillis) {
+        long cache = machine.state().cache("c").id();
+        Command put = new Command.Write(cache, KEY, Condition.ANY, new Mutation.Put(VALUE, Expiry.BY_RULE));
+        Command extend = new Command.Write(
+                cache, KEY, new Condition.NotRemoved(1, readAgoMillis), new Mutation.Extend(Expiry.BY_RULE, 1_000, 0));
+        LogEntry entry = new LogEntry(760_000, new ClientId(1, 2), 5, 4, List.of(put, extend));
+        return machine.apply(entry).outcomes().get(1).get(0).held();
+    }
+
+    private static CacheMachine machineAtLevel4(Command... commands) {
+        CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
+        ClientId client = new ClientId(1, 2);
+        machine.restore(0).session(client, 0, 0);
+        machine.apply(new LogEntry(1_000, client, 1, 0, List.of(new Command.SetLevel(4))));
+        machine.apply(new LogEntry(1_000, client, 2, 1, List.of(commands)));
+        return machine;
+    }
+
+    private static Command definePartition(Map<String, String> amendment) {
+        TreeMap<String, String> attributes = new TreeMap<>(amendment);
+        attributes.put("expiry", "by policy Custom");
+        CacheDefinition definition = new CacheDefinition("c", ExpiryRule.ETERNAL, 10, 1_000, attributes);
+        return new Command.Sharding(new ShardCommand.Define(1, new CacheInfo(PARTITION, definition), 10, 1_000));
     }
 
     private static LogEntry entry(Command... commands) {
