@@ -255,8 +255,9 @@
     <!-- a beta of the next major version, tested in the same way -->
     <hibernate.preview.version>8.0.0.Beta1</hibernate.preview.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <ignite.version>2.17.0</ignite.version>
-    <infinispan.version>15.2.6.Final</infinispan.version>
+    <ignite.version>2.18.0</ignite.version>
+    <infinispan.version>16.0.7</infinispan.version>
+    <infinispan-annotations.version>16.0.9</infinispan-annotations.version>
     <jackson2.version>2.22.4</jackson2.version>
     <jackson3.version>3.1.8</jackson3.version>
     <jakartaee.version>10.0.0</jakartaee.version>
@@ -272,7 +273,7 @@
     <junit.version>5.14.4</junit.version>
     <junit4.version>4.13.2</junit4.version>
     <kotlin-compiler.version>2.2.21</kotlin-compiler.version>
-    <kryo.version>5.6.2</kryo.version>
+    <kryo.version>5.7.1</kryo.version>
     <log4j.version>2.25.1</log4j.version>
     <logback.version>1.5.18</logback.version>
     <lz4.version>1.14.0</lz4.version>
@@ -298,7 +299,8 @@
     <vertx.version>4.5.27</vertx.version>
     <ratis.version>3.3.0</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
-    <redisson.version>3.52.0</redisson.version>
+    <redisson.version>4.8.0</redisson.version>
+    <redisson-hibernate.version>4.2.0</redisson-hibernate.version>
     <slf4j.version>2.0.18</slf4j.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <!-- the oldest supported version; classes compiled against it are also tested with the newer one -->

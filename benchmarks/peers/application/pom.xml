@@ -66,7 +66,7 @@
     <dependency>
       <groupId>org.redisson</groupId>
       <artifactId>redisson-hibernate-7</artifactId>
-      <version>${redisson.version}</version>
+      <version>${redisson-hibernate.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

@@ -32,7 +32,7 @@
     <dependency>
       <groupId>org.infinispan</groupId>
       <artifactId>infinispan-component-annotations</artifactId>
-      <version>${infinispan.version}</version>
+      <version>${infinispan-annotations.version}</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>

@@ -71,7 +71,8 @@ public final class InfinispanSubject implements JCacheSubject {
     public javax.cache.Cache<String, String> open(String name, CompleteConfiguration<String, String> configuration) {
         DefaultCacheManager started = Objects.requireNonNull(manager, "not started");
         JCacheManager jcache = new JCacheManager(URI.create(name), started, Caching.getCachingProvider());
-        ConfigurationAdapter<String, String> adapter = ConfigurationAdapter.create(configuration);
+        ConfigurationAdapter<String, String> adapter =
+                ConfigurationAdapter.create(started.getCacheManagerConfiguration(), configuration);
         started.defineConfiguration(name, adapter.build(REPLICATED));
         return new JCache<>(started.<String, String>getCache(name).getAdvancedCache(), jcache, adapter);
     }
