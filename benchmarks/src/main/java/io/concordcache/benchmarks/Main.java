@@ -38,8 +38,8 @@ import picocli.CommandLine.Spec;
             "  benchmarks/run --objects       hits with realistic keys and values, in one JVM",
             "  benchmarks/run --application   a shop with and without a cache; see its -h",
             "  benchmarks/run shards          partitioned caches: four shards against one; see shards -h",
-            "  benchmarks/run --page          all figures of docs/performance.md, about two hours",
-            "  benchmarks/run --page puts     only these; --page -h lists them",
+            "  benchmarks/run --page          all figures of docs/performance.md, about 40 minutes",
+            "  benchmarks/run --page heap     only these; --page -h lists them",
             "",
             "Exit codes: 0 success, 1 a measurement failed, 2 usage error."
         })

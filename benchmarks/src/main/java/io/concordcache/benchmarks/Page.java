@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Generates the tables of {@code docs/performance.md} and the README from the files in {@code benchmarks/figures}. Each table is
- * enclosed by two comments, the first of which names its file; the surrounding text is handwritten. Machines and
+ * enclosed by two comments, the first of which names its file or the {@link Summary}; the surrounding text is handwritten. Machines and
  * configurations are listed once, as numbered setups to which the tables refer.
  */
 final class Page {
@@ -71,9 +71,10 @@ final class Page {
     private static String replaced(
             String page, Map<String, FigureTable> sheets, Function<FigureTable, String> content) {
         return TABLE.matcher(page).replaceAll(found -> {
-            FigureTable sheet = sheets.get(found.group(2));
+            String name = found.group(2);
+            FigureTable sheet = name.equals(Summary.NAME) ? Summary.of(sheets) : sheets.get(name);
             if (sheet == null) {
-                throw new IllegalArgumentException("there are no figures '" + found.group(2) + "'");
+                throw new IllegalArgumentException("there are no figures '" + name + "'");
             }
             return Matcher.quoteReplacement(found.group(1) + content.apply(sheet) + found.group(3));
         });

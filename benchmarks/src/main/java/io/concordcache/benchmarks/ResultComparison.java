@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Expresses results as ratios. Systems that run side by side slow each other down, so absolute times mean little; a
+ * Expresses results as ratios. Systems that run side by side slow each other down, so absolute times are rough; a
  * ratio cancels the shared effect.
  */
 final class ResultComparison {
@@ -82,6 +82,25 @@ final class ResultComparison {
                         figures.add(ratio(row, step.title() + ", median", theirs, ours, Sample::p50));
                     }
                 }
+            }
+        }
+        figures.addAll(reference());
+        return figures;
+    }
+
+    /** Returns the absolute figures of Concord's leader, which give the ratios a scale. */
+    private List<Figure> reference() {
+        String row = "1× in absolute terms";
+        List<Figure> figures = new ArrayList<>();
+        for (WorkloadStep step : WorkloadStep.CLUSTER) {
+            WorkloadLocation place = step.places(SystemUnderTest.CONCORD).get(0);
+            SeriesKey ours = series(SystemUnderTest.CONCORD, step, place, results.members());
+            if (results.of(ours).isEmpty()) {
+                continue;
+            }
+            figures.add(results.rounds(ours, Sample::perSecond).figure(row, step.title(), Unit.PER_SECOND));
+            if (step.equals(WorkloadStep.PUT)) {
+                figures.add(results.rounds(ours, Sample::p50).figure(row, step.title() + ", median", Unit.NANOSECONDS));
             }
         }
         return figures;

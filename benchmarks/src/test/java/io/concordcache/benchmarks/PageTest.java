@@ -68,6 +68,26 @@ class PageTest {
     }
 
     @Test
+    void theSummaryRetitlesStoredFigures() throws IOException {
+        Map<String, FigureTable> sheets = Page.read(ROOT.resolve("benchmarks/figures"));
+        List<Figure> stale = Stream.of(
+                        "Redisson", "Hazelcast", "Ehcache", "Concord single node", "Concord client", "no cache")
+                .map(column -> new Figure("stale", column, column.length(), Unit.COUNT))
+                .toList();
+        sheets.put("application", new FigureTable("", "", "", List.of(), stale));
+
+        assertThat(Page.excerpted(between("summary", ""), sheets))
+                .contains("|  | no cache | Concord | Ehcache", "| stale pages served | 8 | 14 | 7 | 9 | 8 |\n");
+    }
+
+    @Test
+    void theSummaryNamesWhatIsMissing() {
+        assertThatThrownBy(() -> Summary.of(Map.of())).hasMessage("the summary needs the figures 'application'");
+        assertThatThrownBy(() -> Summary.of(Map.of("application", PUTS)))
+                .hasMessage("the summary needs 'stale' of 'no cache' in the figures 'application'");
+    }
+
+    @Test
     void replacesOnlyTheOldTable() {
         assertThat(Page.written(between("puts", "old\n") + setups("old\n"), Map.of("puts", PUTS)))
                 .isEqualTo(between("puts", """
@@ -180,7 +200,13 @@ class PageTest {
         assertThat(ResultComparison.of(both).get("others").figures())
                 .contains(
                         new Figure("Concord 0.1.0, client", "put, 1 thread", 2, Unit.TIMES, Caveat.UNSETTLED),
-                        new Figure("Concord 0.1.0, client", "put, 1 thread, median", 4, Unit.TIMES, Caveat.UNSETTLED));
+                        new Figure("Concord 0.1.0, client", "put, 1 thread, median", 4, Unit.TIMES, Caveat.UNSETTLED),
+                        new Figure(
+                                "1× in absolute terms",
+                                "put, 1 thread, median",
+                                sample.p50(),
+                                Unit.NANOSECONDS,
+                                Caveat.UNSETTLED));
     }
 
     private static WorkloadResult done(long... nanos) {
