@@ -23,6 +23,17 @@
       <groupId>javax.cache</groupId>
       <artifactId>cache-api</artifactId>
     </dependency>
+    <!-- for field access and probing of equals, which do not log -->
+    <dependency>
+      <groupId>io.concordcache</groupId>
+      <artifactId>concord-serialization</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-api</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- provided by the container -->
     <dependency>
       <groupId>jakarta.enterprise</groupId>

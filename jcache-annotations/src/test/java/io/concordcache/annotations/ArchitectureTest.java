@@ -33,6 +33,7 @@ class ArchitectureTest {
                     "io.smallrye.mutiny..",
                     "io.vertx.core",
                     "org.eclipse.microprofile.config",
+                    "io.concordcache.raft.marshal.inspect",
                     "io.concordcache.transactions",
                     "io.concordcache.annotations..");
 

@@ -302,6 +302,14 @@ class ArchitectureTest {
     static final ArchRule MARSHAL_IS_LAYERED =
             layered("marshal.inspect", "marshal", "marshal.copy", "marshal.key", "marshal.json", "marshal.compress");
 
+    @ArchTest
+    static final ArchRule WHAT_THE_ANNOTATIONS_SHARE_NEEDS_NO_LIBRARY = classes()
+            .that()
+            .resideInAPackage(R + "marshal.inspect")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(R + "marshal.inspect", "java..", "javax..", "org.jspecify..");
+
     /** No package depends on one that is listed after it. */
     private static ArchRule layered(String... bottomFirst) {
         List<String> layers = Stream.of(bottomFirst).map(name -> R + name).toList();

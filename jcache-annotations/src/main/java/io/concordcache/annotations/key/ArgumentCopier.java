@@ -1,5 +1,6 @@
 package io.concordcache.annotations.key;
 
+import io.concordcache.raft.marshal.inspect.ObjectShape;
 import java.util.ArrayList;
 import java.util.Calendar;
 import java.util.Collection;
@@ -34,7 +35,7 @@ public final class ArgumentCopier {
             return calendar.clone();
         }
         try {
-            BeanLayout bean = BeanLayout.of(part.getClass());
+            ObjectShape bean = BeanShapes.of(part.getClass());
             if (bean != null) {
                 return bean.create(copyAll(bean.read(part), depth));
             }

@@ -1,5 +1,10 @@
 package io.concordcache.annotations.key;
 
+import static io.concordcache.raft.marshal.inspect.EqualsProbe.replaced;
+
+import io.concordcache.raft.marshal.inspect.EqualsProbe;
+import io.concordcache.raft.marshal.inspect.ObjectShape;
+import io.concordcache.raft.marshal.inspect.Variants;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -50,22 +55,16 @@ public final class BeanReducer {
 
     /** Returns the state, or throws an {@link IllegalArgumentException} that says why none identifies the bean. */
     public static BeanState reduce(Object bean) {
-        BeanLayout layout = BeanLayout.of(bean.getClass());
-        if (layout == null) {
+        ObjectShape shape = BeanShapes.of(bean.getClass());
+        if (shape == null) {
             throw new IllegalArgumentException("the class has no equals method, or its fields cannot be read");
         }
         return (BeanState)
                 new BeanReducer(bean).reduceBean(bean, part -> part, 0).state();
     }
 
-    /** Application code may throw for an incomplete copy. */
     private boolean isEqual(Supplier<Object> copy) {
-        try {
-            Object other = copy.get();
-            return bean.equals(other) && other.equals(bean);
-        } catch (RuntimeException | StackOverflowError e) {
-            return false;
-        }
+        return EqualsProbe.areMutuallyEqual(bean, copy);
     }
 
     private boolean fits(Slot slot, Object part) {
@@ -74,7 +73,7 @@ public final class BeanReducer {
 
     private Reduced reducePart(Object part, Slot slot, int depth) {
         require(depth < DEPTH, "it is nested too deeply");
-        if (BeanLayout.of(part.getClass()) != null) {
+        if (BeanShapes.of(part.getClass()) != null) {
             return reduceBean(part, slot, depth);
         }
         require(!(part instanceof byte[] bytes && bytes.length > BYTES), "a byte array in it is too long");
@@ -93,22 +92,22 @@ public final class BeanReducer {
     }
 
     private Reduced reduceBean(Object part, Slot slot, int depth) {
-        BeanLayout layout = mostGeneralLayout(part, slot);
-        List<@Nullable Object> values = layout.read(part); // after equals has filled any lazy fields
+        ObjectShape shape = mostGeneralShape(part, slot);
+        List<@Nullable Object> values = shape.read(part); // after equals has filled any lazy fields
         List<Integer> compared = new ArrayList<>();
         for (int i = 0; i < values.size(); i++) {
             int field = i;
             Object value = values.get(i);
-            Object unset = layout.defaultValue(i);
+            Object unset = shape.defaultValue(i);
             if (value == null || Objects.equals(unset, value)) {
                 continue;
             }
-            if (isEqual(() -> slot.with(layout.create(replaced(values, field, unset))))) {
+            if (isEqual(() -> slot.with(shape.create(replaced(values, field, unset))))) {
                 require(
                         Variants.neighbors(value).stream()
                                 .filter(other -> other.getClass() == value.getClass())
                                 .limit(1)
-                                .allMatch(other -> fits(fieldSlot(layout, values, field, slot), other)),
+                                .allMatch(other -> fits(fieldSlot(shape, values, field, slot), other)),
                         "equals accepts a missing value in place of a field");
                 values.set(i, unset);
             } else {
@@ -117,28 +116,28 @@ public final class BeanReducer {
         }
         Map<String, Object> state = new LinkedHashMap<>();
         for (int field : compared) {
-            String name = layout.name(field);
+            String name = shape.name(field);
             Object value = Objects.requireNonNull(values.get(field));
             require(
                     !(value instanceof Integer hash
                             && name.toLowerCase(Locale.ROOT).contains("hash")
                             && hash == part.hashCode()),
                     "equals compares a stored hash code, which may differ between JVMs");
-            Reduced reduced = reducePart(value, fieldSlot(layout, values, field, slot), depth + 1);
+            Reduced reduced = reducePart(value, fieldSlot(shape, values, field, slot), depth + 1);
             values.set(field, reduced.value());
             state.put(name, reduced.state());
         }
-        compared.forEach(field -> requireFixedPosition(layout, values, field, slot));
-        return new Reduced(layout.create(values), new BeanState(layout.type, state));
+        compared.forEach(field -> requireFixedPosition(shape, values, field, slot));
+        return new Reduced(shape.create(values), new BeanState(shape.type(), state));
     }
 
     /** An instance of a subclass may equal one of its superclass. */
-    private BeanLayout mostGeneralLayout(Object part, Slot slot) {
-        BeanLayout general = null;
+    private ObjectShape mostGeneralShape(Object part, Slot slot) {
+        ObjectShape general = null;
         for (Class<?> type = part.getClass(); type != null; type = type.getSuperclass()) {
-            BeanLayout layout = BeanLayout.of(type);
-            if (layout != null && isEqual(() -> slot.with(layout.create(layout.read(part))))) {
-                general = layout;
+            ObjectShape shape = BeanShapes.of(type);
+            if (shape != null && isEqual(() -> slot.with(shape.create(shape.read(part))))) {
+                general = shape;
             }
         }
         if (general == null) {
@@ -147,13 +146,13 @@ public final class BeanReducer {
         return general;
     }
 
-    private void requireFixedPosition(BeanLayout layout, List<@Nullable Object> values, int field, Slot slot) {
+    private void requireFixedPosition(ObjectShape shape, List<@Nullable Object> values, int field, Slot slot) {
         for (int other = 0; other < values.size(); other++) {
-            if (layout.fields.get(other).getType() == layout.fields.get(field).getType()
+            if (shape.fields().get(other).getType() == shape.fields().get(field).getType()
                     && !Objects.deepEquals(values.get(other), values.get(field))) {
                 List<@Nullable Object> swapped = new ArrayList<>(values);
                 Collections.swap(swapped, field, other);
-                require(!isEqual(() -> slot.with(layout.create(swapped))), "equals lets two fields swap their values");
+                require(!isEqual(() -> slot.with(shape.create(swapped))), "equals lets two fields swap their values");
             }
         }
     }
@@ -247,14 +246,8 @@ public final class BeanReducer {
         }
     }
 
-    private static Slot fieldSlot(BeanLayout layout, List<@Nullable Object> values, int field, Slot owner) {
-        return part -> owner.with(layout.create(replaced(values, field, part)));
-    }
-
-    private static List<@Nullable Object> replaced(List<@Nullable Object> values, int index, @Nullable Object value) {
-        List<@Nullable Object> copy = new ArrayList<>(values);
-        copy.set(index, value);
-        return copy;
+    private static Slot fieldSlot(ObjectShape shape, List<@Nullable Object> values, int field, Slot owner) {
+        return part -> owner.with(shape.create(replaced(values, field, part)));
     }
 
     private static void require(boolean condition, String otherwise) {

@@ -1,10 +1,12 @@
 package io.concordcache.annotations.key;
 
+import io.concordcache.raft.marshal.inspect.EqualsProbe;
+import io.concordcache.raft.marshal.inspect.ObjectShape;
+import io.concordcache.raft.marshal.inspect.Variants;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +19,10 @@ public final class LenientRecords {
         if (parameter instanceof Optional<?> optional) {
             return occurIn(optional.orElse(null));
         } else if (parameter instanceof Record) {
-            BeanLayout layout = BeanLayout.of(parameter.getClass());
-            return layout != null
-                    && ((hasOwnEquals(layout.type) && isLenient(parameter, layout))
-                            || layout.read(parameter).stream().anyMatch(LenientRecords::occurIn));
+            ObjectShape shape = BeanShapes.of(parameter.getClass());
+            return shape != null
+                    && ((hasOwnEquals(shape.type()) && isLenient(parameter, shape))
+                            || shape.read(parameter).stream().anyMatch(LenientRecords::occurIn));
         }
         Elements elements = parameter == null ? null : Elements.of(parameter);
         return elements != null && elements.values().stream().anyMatch(LenientRecords::occurIn);
@@ -35,42 +37,30 @@ public final class LenientRecords {
         }
     }
 
-    private static boolean isLenient(Object instance, BeanLayout layout) {
-        for (int i = 0; i < layout.fields.size(); i++) {
-            List<@Nullable Object> values = layout.read(instance);
+    private static boolean isLenient(Object instance, ObjectShape shape) {
+        for (int i = 0; i < shape.fields().size(); i++) {
+            List<@Nullable Object> values = shape.read(instance);
             Object value = values.get(i);
             Object sample =
-                    value == null ? Variants.sampleOf(layout.fields.get(i).getType()) : value;
+                    value == null ? Variants.sampleOf(shape.fields().get(i).getType()) : value;
             if (sample == null) {
                 return true; // there is no other value to try
             }
             List<@Nullable Object> others = new ArrayList<>();
             others.addAll(Variants.normalForms(sample));
             others.addAll(Variants.neighbors(sample));
-            others.add(layout.defaultValue(i));
+            others.add(shape.defaultValue(i));
             if (sample instanceof String text) {
                 others.add(text + " ");
             } else if (sample instanceof BigDecimal number) {
                 others.add(number.setScale(number.scale() + 1));
             }
             for (Object other : others) {
-                values.set(i, other);
-                if (equalsDifferentCopy(instance, layout, values)) {
+                if (EqualsProbe.ignoresChange(instance, shape, values, i, other)) {
                     return true;
                 }
             }
         }
         return false;
-    }
-
-    private static boolean equalsDifferentCopy(Object instance, BeanLayout layout, List<@Nullable Object> values) {
-        try {
-            Object copy = layout.create(values);
-            return instance.equals(copy)
-                    && !Objects.deepEquals(
-                            layout.read(instance).toArray(), layout.read(copy).toArray());
-        } catch (RuntimeException e) {
-            return false; // the constructor rejects the values
-        }
     }
 }

@@ -1,4 +1,4 @@
-/** Finds the state that identifies a key parameter, by calling its {@code equals} with modified copies. Internal; uses only the JDK. */
+/** Finds the state that identifies a key parameter, by calling its {@code equals} with modified copies. Internal. */
 @NullMarked
 package io.concordcache.annotations.key;
 

@@ -2,11 +2,10 @@ package io.concordcache.raft.marshal;
 
 import io.concordcache.raft.marshal.inspect.FieldTypes;
 import io.concordcache.raft.marshal.inspect.ModuleAccess;
+import io.concordcache.raft.marshal.inspect.ObjectShape;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
-import java.lang.reflect.Array;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.RecordComponent;
@@ -59,18 +58,15 @@ public final class RecordShape {
         this.types = Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
         this.defaults = new Object[components.length];
         this.getters = new MethodHandle[components.length];
+        ObjectShape shape = new ObjectShape(type, ObjectShape.declaredFields(type), member -> member.setAccessible(true));
         MethodHandles.Lookup lookup = MethodHandles.lookup();
         for (int i = 0; i < components.length; i++) {
-            Class<?> component = components[i].getType();
-            defaults[i] = component.isPrimitive() ? Array.get(Array.newInstance(component, 1), 0) : null;
+            defaults[i] = shape.defaultValue(i);
             // Read the field, since the accessor may be overridden.
-            Field field = type.getDeclaredField(names.get(i));
-            field.setAccessible(true);
+            Field field = shape.fields().get(i);
             getters[i] = lookup.unreflectGetter(field).asType(MethodType.methodType(Object.class, Object.class));
         }
-        Constructor<?> canonical = type.getDeclaredConstructor(types);
-        canonical.setAccessible(true);
-        MethodHandle spreading = lookup.unreflectConstructor(canonical).asFixedArity();
+        MethodHandle spreading = lookup.unreflectConstructor(shape.constructor()).asFixedArity();
         this.constructor = spreading.asType(spreading.type().generic()).asSpreader(Object[].class, components.length);
         this.header = header();
         this.inOrder = IntStream.range(0, components.length).toArray();

@@ -11,6 +11,8 @@ import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
 import java.io.File;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,6 +105,31 @@ class SmallClientIT {
                 directory.resolve("module-info.java"), "module com.example.orders { requires cache.api; }");
         assertThat(run(asModule(client(servers.members()), compile(closed)), 1))
                 .contains("add 'opens com.example.orders;' to module com.example.orders");
+    }
+
+    @Test
+    void aPackageMayBeOpenToTheCoreOnly() throws Exception {
+        Path qualified = Files.writeString(
+                directory.resolve("module-info.java"),
+                "module com.example.orders { requires cache.api; opens com.example.orders to io.concordcache.raft; }");
+        assertThat(run(asModule(client(servers.members()), compile(qualified)), 0))
+                .contains(RESULTS);
+    }
+
+    @Test
+    void requiringTheCoreGivesAllItsPackagesAndSerialization() throws IOException {
+        ModuleDescriptor core = ModuleFinder.of(
+                        entries(bundle("jcache-client")).map(Path::of).toArray(Path[]::new))
+                .find("io.concordcache.raft")
+                .orElseThrow()
+                .descriptor();
+        assertThat(core.exports())
+                .extracting(ModuleDescriptor.Exports::source)
+                .containsExactlyInAnyOrderElementsOf(core.packages());
+        assertThat(core.requires())
+                .filteredOn(required -> required.modifiers().contains(ModuleDescriptor.Requires.Modifier.TRANSITIVE))
+                .extracting(ModuleDescriptor.Requires::name)
+                .containsExactly("io.concordcache.serialization");
     }
 
     @Test

@@ -2,14 +2,13 @@ package io.concordcache.raft.marshal.copy;
 
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
-import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
+import io.concordcache.raft.marshal.inspect.ObjectShape;
 import io.concordcache.raft.marshal.inspect.SerialAccess;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +46,7 @@ public final class FieldCopier {
     private FieldCopier(Class<?> type) throws ReflectiveOperationException {
         List<Field> fields = FieldLayout.of(type).serialized();
         for (Field field : fields) {
-            requireSettable(field, Runtime.version().feature());
+            SerialAccess.requireSettable(field, Runtime.version().feature());
         }
         constructor = SerialAccess.constructor(type, null);
         setters = new MethodHandle[fields.size()];
@@ -68,12 +67,6 @@ public final class FieldCopier {
      */
     static @Nullable FieldCopier of(Class<?> type) {
         return COPIERS.get(type).orElse(null);
-    }
-
-    private static void requireSettable(Field field, int jdk) throws IllegalAccessException {
-        if (!SerialAccess.isSettable(field, jdk)) {
-            throw new IllegalAccessException("final: " + field);
-        }
     }
 
     private static MethodHandle sequence(MethodHandle[] steps, int from, int end) {
@@ -110,22 +103,10 @@ public final class FieldCopier {
         }
     }
 
-    private static final ClassValue<Optional<Constructor<?>>> BLANK = new ClassValue<>() {
-        @Override
-        protected Optional<Constructor<?>> computeValue(Class<?> type) {
-            try {
-                return Optional.of(SerialAccess.constructor(type, Object.class.getConstructor()));
-            } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
-                return Optional.empty();
-            }
-        }
-    };
-
     /** Returns a constructor that runs no code of the class or its superclasses, or null if that is impossible. */
     public static @Nullable Constructor<?> blankConstructor(Class<?> type) {
-        return type.isRecord() || Modifier.isAbstract(type.getModifiers()) || JdkClassAllowList.isJdk(type)
-                ? null
-                : BLANK.get(type).orElse(null);
+        ObjectShape shape = type.isRecord() ? null : FieldLayout.shapeOf(type);
+        return shape == null ? null : shape.constructor();
     }
 
     public static Object newInstance(Constructor<?> blank) {
@@ -152,38 +133,18 @@ public final class FieldCopier {
     }
 
     /** @param jdk the release whose rule for final fields applies */
-    @SuppressWarnings("ReferenceEquality") // identity is intended
     static @Nullable Object copyWith(Object source, Map<Field, @Nullable Object> replaced, int jdk) {
-        Constructor<?> blank = blankConstructor(source.getClass());
-        if (blank == null) {
+        ObjectShape shape = source instanceof Record ? null : FieldLayout.shapeOf(source.getClass());
+        if (shape == null) {
             return null;
         }
-        try {
-            Map<Field, Object> values = new HashMap<>();
-            Map<Class<?>, Map<String, Object>> byOwner = new HashMap<>();
-            for (Field field : FieldLayout.of(source.getClass()).all()) {
-                Object value = replaced.containsKey(field) ? replaced.get(field) : field.get(source);
-                if (value != null) {
-                    values.put(field, value);
-                    byOwner.computeIfAbsent(field.getDeclaringClass(), owner -> new HashMap<>())
-                            .put(field.getName(), value);
-                }
+        List<@Nullable Object> values = shape.read(source);
+        for (int i = 0; i < values.size(); i++) {
+            Field field = shape.fields().get(i);
+            if (replaced.containsKey(field)) {
+                values.set(i, replaced.get(field));
             }
-            Object copy = newInstance(blank);
-            for (Map.Entry<Class<?>, Map<String, Object>> owner : byOwner.entrySet()) {
-                SerialFieldSetter.trySet(copy, owner.getKey(), owner.getValue());
-            }
-            for (Map.Entry<Field, Object> entry : values.entrySet()) {
-                Field field = entry.getKey();
-                Object value = entry.getValue();
-                if (field.getType().isPrimitive() ? !value.equals(field.get(copy)) : value != field.get(copy)) {
-                    requireSettable(field, jdk);
-                    field.set(copy, value);
-                }
-            }
-            return copy;
-        } catch (ReflectiveOperationException e) {
-            return null;
         }
+        return shape.tryCreate(values, jdk);
     }
 }

@@ -8,6 +8,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,19 @@ public final class FieldLayout {
         @Override
         protected FieldLayout computeValue(Class<?> type) {
             return new FieldLayout(type);
+        }
+    };
+
+    private static final ClassValue<Optional<ObjectShape>> SHAPES = new ClassValue<>() {
+        @Override
+        protected Optional<ObjectShape> computeValue(Class<?> type) {
+            try {
+                ModuleAccess.request(type);
+                List<Field> fields = type.isRecord() ? ObjectShape.declaredFields(type) : of(type).all;
+                return Optional.of(new ObjectShape(type, fields, member -> member.setAccessible(true)));
+            } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+                return Optional.empty();
+            }
         }
     };
 
@@ -55,20 +69,28 @@ public final class FieldLayout {
         return LAYOUTS.get(type);
     }
 
+    /** Returns the cached shape with {@link #all} fields, or null for a JDK class and if no instance can be created. */
+    public static @Nullable ObjectShape shapeOf(Class<?> type) {
+        return Modifier.isAbstract(type.getModifiers()) || JdkClassAllowList.isJdk(type)
+                ? null
+                : SHAPES.get(type).orElse(null);
+    }
+
     private void addHooks(Class<?> owner) {
         hasWriteReplace |= FieldTypes.declares(owner, "writeReplace");
         hasWriteHook |= FieldTypes.declares(owner, "writeObject", ObjectOutputStream.class) || hasWriteReplace;
         hasReadResolve |= FieldTypes.declares(owner, "readResolve");
         hasReadHook |= FieldTypes.declares(owner, "readObject", ObjectInputStream.class)
                 || FieldTypes.declares(owner, "readObjectNoData");
+        for (Field field : owner.getDeclaredFields()) {
+            hasWriteHook |= Modifier.isStatic(field.getModifiers()) && field.getName().equals("serialPersistentFields");
+        }
     }
 
     private void addFields(Class<?> owner, boolean isSerialized) {
         ModuleAccess.request(owner);
-        for (Field field : owner.getDeclaredFields()) {
-            if (Modifier.isStatic(field.getModifiers())) {
-                hasWriteHook |= field.getName().equals("serialPersistentFields");
-            } else if (JdkClassAllowList.isJdk(owner) || !field.trySetAccessible()) {
+        for (Field field : ObjectShape.declaredFields(owner)) {
+            if (JdkClassAllowList.isJdk(owner) || !field.trySetAccessible()) {
                 isOpaque = true;
             } else {
                 all.add(field);
@@ -131,7 +153,7 @@ public final class FieldLayout {
         return hasWriteHook || hasReadHook || hasReadResolve;
     }
 
-    /** Reads a field of this layout. */
+    /** Reads an accessible field. */
     public static @Nullable Object get(Field field, Object owner) {
         try {
             return field.get(owner);

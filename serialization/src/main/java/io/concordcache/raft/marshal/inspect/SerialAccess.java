@@ -15,8 +15,8 @@ public final class SerialAccess {
     /** Returns a constructor that runs {@code toRun} or, if that is null, the one that deserialization runs. */
     public static Constructor<?> constructor(Class<?> type, @Nullable Constructor<?> toRun)
             throws ReflectiveOperationException {
-        Class<?> factoryType = Class.forName("sun.reflect.ReflectionFactory");
-        Object factory = factoryType.getMethod("getReflectionFactory").invoke(null);
+        Object factory = reflectionFactory();
+        Class<?> factoryType = factory.getClass();
         String name = "newConstructorForSerialization";
         Object made = toRun == null
                 ? factoryType.getMethod(name, Class.class).invoke(factory, type)
@@ -27,6 +27,13 @@ public final class SerialAccess {
         throw new NoSuchMethodException("no constructor for deserialization: " + type.getName());
     }
 
+    /** The class loader of a deployment may hide this part of the JDK. */
+    static Object reflectionFactory() throws ReflectiveOperationException {
+        return Class.forName("sun.reflect.ReflectionFactory", true, ClassLoader.getPlatformClassLoader())
+                .getMethod("getReflectionFactory")
+                .invoke(null);
+    }
+
     public static boolean isSettable(Field field) {
         return isSettable(field, Runtime.version().feature());
     }
@@ -34,6 +41,12 @@ public final class SerialAccess {
     /** Returns whether this release of the JDK sets the field without a warning. */
     public static boolean isSettable(Field field, int jdk) {
         return jdk < FINAL_MEANS_FINAL || !Modifier.isFinal(field.getModifiers());
+    }
+
+    public static void requireSettable(Field field, int jdk) throws IllegalAccessException {
+        if (!SerialAccess.isSettable(field, jdk)) {
+            throw new IllegalAccessException("final: " + field);
+        }
     }
 
     /** Sets a field of a {@link FieldLayout}. */

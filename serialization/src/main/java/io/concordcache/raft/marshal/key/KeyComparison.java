@@ -5,6 +5,7 @@ import io.concordcache.raft.marshal.ImmutableTypes;
 import io.concordcache.raft.marshal.IsolatedCall;
 import io.concordcache.raft.marshal.StableKeyTypes;
 import io.concordcache.raft.marshal.copy.FieldCopier;
+import io.concordcache.raft.marshal.inspect.EqualsProbe;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.GraphComparison;
 import io.concordcache.raft.marshal.inspect.HibernateObjects;
@@ -86,15 +87,6 @@ public final class KeyComparison extends GraphComparison<Object> {
         return type.isArray() || (!JdkClassAllowList.isJdk(type) && COMPARES_IDENTITY.get(type));
     }
 
-    /** Calls {@code equals}, and returns false if it throws, as it may for an incomplete copy. */
-    static boolean areEqual(Object one, @Nullable Object other) {
-        try {
-            return other != null && one.equals(other);
-        } catch (RuntimeException | StackOverflowError e) {
-            return false;
-        }
-    }
-
     @SuppressWarnings("ReferenceEquality") // identity is intended
     @Override
     protected Result compare(@Nullable Object part, @Nullable Object copy) {
@@ -108,7 +100,7 @@ public final class KeyComparison extends GraphComparison<Object> {
             return Result.SAME_CONTENT;
         } else if (HibernateObjects.isLazy(part)) {
             return Result.SAME_CONTENT.and(compareLoaded(part, copy));
-        } else if (!holdsUrl && areEqual(part, copy)) {
+        } else if (!holdsUrl && EqualsProbe.areEqual(part, copy)) {
             return Result.EQUAL;
         }
         path.add(part);
@@ -195,7 +187,7 @@ public final class KeyComparison extends GraphComparison<Object> {
             return isPreserved ? Result.SAME_CONTENT : Result.DIFFERENT;
         }
         boolean ignoresTransients =
-                layout.transients().isEmpty() || areEqual(part, FieldCopier.copyWithout(part, layout.transients()));
+                layout.transients().isEmpty() || EqualsProbe.areEqual(part, FieldCopier.copyWithout(part, layout.transients()));
         return ignoresTransients ? result : result.and(compareFields(part, copy, layout.transients()));
     }
 
@@ -269,12 +261,12 @@ public final class KeyComparison extends GraphComparison<Object> {
         Map<Field, @Nullable Object> originals = new HashMap<>();
         for (Field field : layout.serialized()) {
             Object value = FieldLayout.get(field, part);
-            if (value != null && (HibernateObjects.isLazy(value) || !areEqual(value, FieldLayout.get(field, copy)))) {
+            if (value != null && (HibernateObjects.isLazy(value) || !EqualsProbe.areEqual(value, FieldLayout.get(field, copy)))) {
                 originals.put(field, value);
             }
         }
         Object patched = FieldCopier.copyWith(copy, originals);
-        return part instanceof Record || areEqual(part, patched);
+        return part instanceof Record || EqualsProbe.areEqual(part, patched);
     }
 
     private Result compareFields(Object part, Object copy, List<Field> fields) {

@@ -1,20 +1,17 @@
 package io.concordcache.raft.marshal.key;
 
 import io.concordcache.raft.log.backend.Loggers;
-import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.MarshalInternals;
-import io.concordcache.raft.marshal.RecordShape;
 import io.concordcache.raft.marshal.StandardMarshaller;
-import io.concordcache.raft.marshal.copy.FieldCopier;
+import io.concordcache.raft.marshal.inspect.EqualsProbe;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
-import io.concordcache.raft.marshal.inspect.FieldTypes;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
+import io.concordcache.raft.marshal.inspect.ObjectShape;
+import io.concordcache.raft.marshal.inspect.Variants;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,76 +75,25 @@ final class KeyEqualityCheck {
                 || FieldLayout.of(copy.getClass()).hasReadResolve()) {
             return null; // readResolve may return an application instance, which its fields do not identify
         }
-        List<String> ignored = new ArrayList<>();
-        if (copy instanceof Record) {
-            addIgnored(key, copy, RecordShape.of(copy.getClass()), ignored);
-        } else {
-            addIgnored(key, copy, ignored);
-        }
+        List<String> ignored = ignoredFields(key, copy);
         return ignored.isEmpty()
                 ? null
                 : "equals ignores " + String.join(", ", ignored) + ". Equal keys that differ there are different"
                         + " entries. Make such a field transient; if it holds a hash code, recompute it after deserialization.";
     }
 
-    private static void addIgnored(Object key, Object copy, List<String> ignored) {
-        for (Field field : FieldLayout.of(copy.getClass()).serialized()) {
-            Object before = FieldLayout.get(field, copy);
-            Object other = differentValue(before, field.getType());
-            Map<Field, @Nullable Object> change = new HashMap<>();
-            change.put(field, other);
-            if ((before != null || other != null) && KeyComparison.areEqual(key, FieldCopier.copyWith(copy, change))) {
-                ignored.add(field.getName());
-            }
-        }
-    }
-
-    private static void addIgnored(Object key, Object copy, @Nullable RecordShape shape, List<String> ignored) {
-        if (shape == null || !FieldTypes.declares(copy.getClass(), "equals", Object.class)) {
-            return;
-        }
-        for (int i = 0; i < shape.size(); i++) {
-            @Nullable Object[] components = shape.defaults();
-            for (int j = 0; j < components.length; j++) {
-                components[j] = shape.get(copy, j);
-            }
-            Object before = components[i];
-            components[i] = differentValue(
-                    before, copy.getClass().getRecordComponents()[i].getType());
-            if (before == null && components[i] == null) {
-                continue;
-            }
-            try {
-                if (KeyComparison.areEqual(key, shape.create(components))) {
-                    ignored.add(copy.getClass().getRecordComponents()[i].getName());
+    private static List<String> ignoredFields(Object key, Object copy) {
+        ObjectShape shape = FieldLayout.shapeOf(copy.getClass());
+        List<String> ignored = new ArrayList<>();
+        if (shape != null) {
+            for (Field field : FieldLayout.of(copy.getClass()).serialized()) {
+                Object other = Variants.differentValue(FieldLayout.get(field, copy), field.getType());
+                int index = shape.fields().indexOf(field);
+                if (EqualsProbe.ignoresChange(key, shape, shape.read(copy), index, other)) {
+                    ignored.add(field.getName());
                 }
-            } catch (MarshalException e) {
-                LOG.debug("The record's constructor rejected a modified component", e);
             }
         }
-    }
-
-    /** Returns a value that is unequal to the given one: null for reference types other than String. */
-    private static @Nullable Object differentValue(@Nullable Object value, Class<?> type) {
-        if (type == String.class) {
-            return value + "'";
-        } else if (!type.isPrimitive()) {
-            return null;
-        } else if (value instanceof Boolean truth) {
-            return !truth;
-        } else if (value instanceof Character letter) {
-            return (char) (letter ^ 1);
-        } else if (value instanceof Byte number) {
-            return (byte) (number ^ 1);
-        } else if (value instanceof Short number) {
-            return (short) (number ^ 1);
-        } else if (value instanceof Integer number) {
-            return number ^ 1;
-        } else if (value instanceof Long number) {
-            return number ^ 1;
-        } else if (value instanceof Float number) {
-            return number == 1 ? 2f : 1f;
-        }
-        return value instanceof Double number && number == 1 ? 2.0 : 1.0;
+        return ignored;
     }
 }

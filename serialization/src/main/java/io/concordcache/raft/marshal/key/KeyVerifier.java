@@ -7,6 +7,7 @@ import io.concordcache.raft.marshal.MarshalInternals;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.Tag;
 import io.concordcache.raft.marshal.copy.FieldCopier;
+import io.concordcache.raft.marshal.inspect.EqualsProbe;
 import io.concordcache.raft.marshal.inspect.FieldLayout;
 import io.concordcache.raft.marshal.inspect.JdkClassAllowList;
 import java.io.Serializable;
@@ -132,7 +133,7 @@ final class KeyVerifier implements Consumer<Object> {
         List<Field> inherited = part instanceof Serializable ? fieldsWithValues(layout.inherited(), part) : List.of();
         Object without = inherited.isEmpty() ? null : FieldCopier.copyWithout(part, inherited);
         if (inherited.isEmpty()
-                || KeyComparison.areEqual(part, without)
+                || EqualsProbe.areEqual(part, without)
                 || (layout.hasWriteHook() && without != null && !haveSameBytes(part, without))) {
             return;
         }
@@ -154,8 +155,8 @@ final class KeyVerifier implements Consumer<Object> {
         StandardMarshaller unfiltered = MarshalInternals.unfiltered(marshaller);
         byte[] bytes = unfiltered.marshal(part);
         Supplier<Object> read = () -> unfiltered.unmarshal(bytes);
-        if (KeyComparison.areEqual(part, IsolatedCall.onThisThread(read))
-                && !KeyComparison.areEqual(part, IsolatedCall.withoutThreadLocals(read))) {
+        if (EqualsProbe.areEqual(part, IsolatedCall.onThisThread(read))
+                && !EqualsProbe.areEqual(part, IsolatedCall.withoutThreadLocals(read))) {
             throw notEqualToCopy(part);
         }
     }
@@ -185,7 +186,7 @@ final class KeyVerifier implements Consumer<Object> {
     private static boolean needsTransients(Object part) {
         List<Field> transients =
                 fieldsWithValues(FieldLayout.of(part.getClass()).transients(), part);
-        return !transients.isEmpty() && !KeyComparison.areEqual(part, FieldCopier.copyWithout(part, transients));
+        return !transients.isEmpty() && !EqualsProbe.areEqual(part, FieldCopier.copyWithout(part, transients));
     }
 
     private void verifyByRoundTrip(Object key, byte[] canonical) {

@@ -1,4 +1,4 @@
-package io.concordcache.raft.marshal.copy;
+package io.concordcache.raft.marshal.inspect;
 
 import java.io.ObjectInputStream;
 import java.io.ObjectStreamClass;
@@ -16,9 +16,8 @@ final class SerialFieldSetter {
         @Override
         protected Optional<MethodHandle> computeValue(Class<?> type) {
             try {
-                Class<?> factoryType = Class.forName("sun.reflect.ReflectionFactory");
-                Object factory = factoryType.getMethod("getReflectionFactory").invoke(null);
-                return Optional.ofNullable((MethodHandle) factoryType
+                Object factory = SerialAccess.reflectionFactory();
+                return Optional.ofNullable((MethodHandle) factory.getClass()
                         .getMethod("defaultReadObjectForSerialization", Class.class)
                         .invoke(factory, type));
             } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {

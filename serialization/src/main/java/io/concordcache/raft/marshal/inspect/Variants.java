@@ -1,4 +1,4 @@
-package io.concordcache.annotations.key;
+package io.concordcache.raft.marshal.inspect;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Derives values that a lenient {@code equals} may not distinguish from a given one. */
-final class Variants {
+public final class Variants {
     /** The first of many letters that have neither case nor accents. */
     private static final char LETTER = 0x4E00;
 
@@ -28,12 +28,12 @@ final class Variants {
     private static final int HASH_DIGITS = 7;
 
     /** The largest size of a list of {@link #normalForms}. */
-    static final int MAX_FORMS = 6;
+    public static final int MAX_FORMS = 6;
 
     private Variants() {}
 
     /** Returns the value that a lenient {@code equals} most likely equates with null; null for an unknown type. */
-    static @Nullable Object sampleOf(Class<?> type) {
+    public static @Nullable Object sampleOf(Class<?> type) {
         Stream<?> candidates = type.isEnum()
                 ? Stream.of(type.getEnumConstants())
                 : Stream.<Object>of(
@@ -55,9 +55,9 @@ final class Variants {
         return candidates.filter(type::isInstance).findFirst().orElse(null);
     }
 
-    /** Returns the usual normal forms in order of preference, and last the value itself. The order is part of the key format. */
+    /** Returns the usual normal forms in order of preference, and last the value itself. The order is part of the annotations' key format. */
     @SuppressWarnings("JavaUtilDate") // applications use Date fields
-    static List<Object> normalForms(Object value) {
+    public static List<Object> normalForms(Object value) {
         if (value instanceof String text) {
             String upper = text.toUpperCase(Locale.ROOT);
             String lower = upper.toLowerCase(Locale.ROOT);
@@ -81,7 +81,7 @@ final class Variants {
     }
 
     /** Returns similar values that are unequal to this one; none for an unknown type. */
-    static List<Object> neighbors(Object value) {
+    public static List<Object> neighbors(Object value) {
         try {
             return candidates(value).stream()
                     .filter(other -> !other.equals(value))
@@ -125,8 +125,32 @@ final class Variants {
         return List.of();
     }
 
+    /** Returns a value that differs clearly from the given one: null for reference types other than String. */
+    public static @Nullable Object differentValue(@Nullable Object value, Class<?> type) {
+        if (type == String.class) {
+            return value + "'";
+        } else if (!type.isPrimitive()) {
+            return null;
+        } else if (value instanceof Boolean truth) {
+            return !truth;
+        } else if (value instanceof Character letter) {
+            return (char) (letter ^ 1);
+        } else if (value instanceof Byte number) {
+            return (byte) (number ^ 1);
+        } else if (value instanceof Short number) {
+            return (short) (number ^ 1);
+        } else if (value instanceof Integer number) {
+            return number ^ 1;
+        } else if (value instanceof Long number) {
+            return number ^ 1;
+        } else if (value instanceof Float number) {
+            return number == 1 ? 2f : 1f;
+        }
+        return value instanceof Double number && number == 1 ? 2.0 : 1.0;
+    }
+
     /** Returns an unrelated string with the same hash code. */
-    static String withSameHash(String text) {
+    public static String withSameHash(String text) {
         long rest = Integer.toUnsignedLong(
                 text.hashCode() - String.valueOf(LETTER).repeat(HASH_DIGITS).hashCode());
         char[] letters = new char[HASH_DIGITS];

@@ -1,0 +1,160 @@
+package io.concordcache.raft.marshal.inspect;
+
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Array;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes instances of a class apart into the values of chosen fields, and creates instances from such values. Runs no
+ * constructor, except that of a record. Immutable.
+ */
+public final class ObjectShape {
+    private final Class<?> type;
+    private final List<Field> fields;
+    private final Constructor<?> constructor;
+
+    /**
+     * Creates the shape of a concrete class.
+     *
+     * @param fields for a record, its {@link #declaredFields}
+     * @param access makes a member accessible; the caller does that, since a package may be open to its module only
+     */
+    public ObjectShape(Class<?> type, List<Field> fields, Consumer<AccessibleObject> access)
+            throws ReflectiveOperationException {
+        this.type = type;
+        this.fields = List.copyOf(fields);
+        fields.forEach(access);
+        if (type.isRecord()) {
+            constructor = type.getDeclaredConstructor(
+                    fields.stream().map(Field::getType).toArray(Class<?>[]::new));
+            access.accept(constructor);
+        } else {
+            constructor = SerialAccess.constructor(type, Object.class.getConstructor());
+        }
+    }
+
+    /** Returns the instance fields that a class itself declares; for a record, in the order of its components. */
+    public static List<Field> declaredFields(Class<?> owner) {
+        List<Field> fields = Arrays.stream(owner.getDeclaredFields())
+                .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                .toList();
+        return owner.isRecord()
+                ? Arrays.stream(owner.getRecordComponents())
+                        .map(RecordComponent::getName)
+                        .flatMap(name -> fields.stream().filter(field -> name.equals(field.getName())))
+                        .toList()
+                : fields;
+    }
+
+    public Class<?> type() {
+        return type;
+    }
+
+    public List<Field> fields() {
+        return fields;
+    }
+
+    /** Returns the canonical constructor of a record; otherwise one that has no parameters and runs no code. */
+    public Constructor<?> constructor() {
+        return constructor;
+    }
+
+    /** Returns the name of a field, qualified if a subclass hides it. */
+    public String name(int field) {
+        Field named = fields.get(field);
+        return fields.subList(0, field).stream()
+                        .anyMatch(other -> other.getName().equals(named.getName()))
+                ? named.getDeclaringClass().getName() + "." + named.getName()
+                : named.getName();
+    }
+
+    /** Returns null, zero or false. */
+    public @Nullable Object defaultValue(int field) {
+        Class<?> declared = fields.get(field).getType();
+        return declared.isPrimitive() ? Array.get(Array.newInstance(declared, 1), 0) : null;
+    }
+
+    /** Returns the values of the fields in a new, modifiable list. */
+    public List<@Nullable Object> read(Object instance) {
+        List<@Nullable Object> values = new ArrayList<>(fields.size());
+        for (Field field : fields) {
+            values.add(FieldLayout.get(field, instance));
+        }
+        return values;
+    }
+
+    /** Creates an instance. Throws a runtime exception if the values do not fit. */
+    public Object create(List<@Nullable Object> values) {
+        try {
+            return instantiate(values);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /**
+     * Creates an instance, or returns null if a record rejects the values or the JDK would warn: from JDK 26, if a final
+     * field that is not serialized needs a value.
+     *
+     * @param jdk the release whose rule for final fields applies
+     */
+    public @Nullable Object tryCreate(List<@Nullable Object> values, int jdk) {
+        try {
+            return type.isRecord() || fields.stream().allMatch(field -> SerialAccess.isSettable(field, jdk))
+                    ? instantiate(values)
+                    : instantiateAsDeserialized(values, jdk);
+        } catch (ReflectiveOperationException e) {
+            return null;
+        }
+    }
+
+    private Object instantiate(List<@Nullable Object> values) throws ReflectiveOperationException {
+        if (type.isRecord()) {
+            return constructor.newInstance(values.toArray());
+        }
+        Object instance = constructor.newInstance();
+        for (int i = 0; i < values.size(); i++) {
+            if (values.get(i) != null) {
+                fields.get(i).set(instance, values.get(i));
+            }
+        }
+        return instance;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // identity is intended
+    private Object instantiateAsDeserialized(List<@Nullable Object> values, int jdk)
+            throws ReflectiveOperationException {
+        Map<Class<?>, Map<String, Object>> byOwner = new HashMap<>();
+        for (int i = 0; i < values.size(); i++) {
+            Object value = values.get(i);
+            if (value != null) {
+                byOwner.computeIfAbsent(fields.get(i).getDeclaringClass(), owner -> new HashMap<>())
+                        .put(fields.get(i).getName(), value);
+            }
+        }
+        Object instance = constructor.newInstance();
+        for (Map.Entry<Class<?>, Map<String, Object>> owner : byOwner.entrySet()) {
+            SerialFieldSetter.trySet(instance, owner.getKey(), owner.getValue());
+        }
+        for (int i = 0; i < values.size(); i++) {
+            Field field = fields.get(i);
+            Object value = values.get(i);
+            Object present = field.get(instance);
+            if (value != null && (field.getType().isPrimitive() ? !value.equals(present) : value != present)) {
+                SerialAccess.requireSettable(field, jdk);
+                field.set(instance, value);
+            }
+        }
+        return instance;
+    }
+}
