@@ -151,6 +151,12 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <useModulePath>false</useModulePath>
+            </configuration>
+          </execution>
+          <execution>
             <!-- Compiled apart: serialization has a module name only as a jar, and tests run on the class path. -->
             <id>module-descriptor</id>
             <phase>prepare-package</phase>
