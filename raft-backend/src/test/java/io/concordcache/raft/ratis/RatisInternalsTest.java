@@ -8,8 +8,8 @@ import io.concordcache.raft.log.ratis.RatisLogging;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.member.TextCache;
+import io.concordcache.raft.ratis.link.GrpcService;
 import io.concordcache.raft.ratis.link.RaftPeers;
-import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.ratis.log.LogFiles;
 import io.concordcache.raft.ratis.log.MemberLog;
 import io.concordcache.raft.ratis.replication.ElectionTimeout;
@@ -192,12 +192,12 @@ class RatisInternalsTest {
         assertThat(((Map<?, ?>) levels.get(null)).keySet().stream().map(String::valueOf))
                 .contains(RaftServer.Division.LOG.getName(), JmxRegister.class.getName());
 
-        var unused = Class.forName(RpcService.class.getName());
+        var unused = Class.forName(GrpcService.class.getName());
         Field connections = Class.forName(NettyServerBuilder.class.getPackageName() + ".NettyServerTransport")
                 .getDeclaredField("connectionLog");
         connections.setAccessible(true);
         assertThat(((Logger) connections.get(null)).getFilter())
-                .as("RpcService.ENDED")
+                .as("GrpcService.ENDED")
                 .isNotNull();
     }
 
