@@ -23,6 +23,7 @@ final class TraceContext {
 
     private static final TextMapGetter<Map<String, String>> GETTER = new TextMapGetter<>() {
         @Override
+        @SuppressWarnings("deprecation") // abstract in the older versions of OpenTelemetry that applications may have
         public Iterable<String> keys(Map<String, String> fields) {
             return fields.keySet();
         }
