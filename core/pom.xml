@@ -156,19 +156,32 @@
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- A second execution of the compiler plugin would make every build recompile all dependent modules. -->
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
           <execution>
-            <!-- Compiled apart: serialization has a module name only as a jar, and tests run on the class path. -->
             <id>module-descriptor</id>
-            <phase>prepare-package</phase>
+            <phase>process-classes</phase>
             <goals>
-              <goal>compile</goal>
+              <goal>run</goal>
             </goals>
             <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/src/main/module</root>
-              </compileSourceRoots>
-              <multiReleaseOutput>true</multiReleaseOutput>
-              <proc>none</proc>
+              <target>
+                <!-- Serialization has a module name only as a jar, so only in builds that package. -->
+                <condition property="descriptor" value="module-info.java" else="none">
+                  <available file="${io.concordcache:concord-serialization:jar}" type="file"/>
+                </condition>
+                <property name="versioned" location="${project.build.outputDirectory}/META-INF/versions/17"/>
+                <mkdir dir="${versioned}"/>
+                <javac srcdir="${project.basedir}/src/main/module" includes="${descriptor}" destdir="${versioned}" sourcepath=""
+                       release="17" modulepathref="maven.compile.classpath" includeantruntime="false">
+                  <compilerarg value="--patch-module=${module.name}=${project.build.outputDirectory}"/>
+                  <compilerarg value="--module-version=${project.version}"/>
+                </javac>
+              </target>
             </configuration>
           </execution>
         </executions>
