@@ -241,10 +241,10 @@
     <bucket4j.version>8.21.0</bucket4j.version>
     <cache-api.version>1.1.1</cache-api.version>
     <cache2k.version>2.6.1.Final</cache2k.version>
-    <caffeine.version>3.2.4</caffeine.version>
+    <caffeine.version>3.3.1</caffeine.version>
     <ehcache.version>3.12.0</ehcache.version>
     <errorprone.version>2.42.0</errorprone.version>
-    <gson.version>2.13.2</gson.version>
+    <gson.version>2.15.0</gson.version>
     <hamcrest.version>3.0</hamcrest.version>
     <hazelcast.version>5.7.0</hazelcast.version>
     <hazelcast-hibernate.version>5.2.0</hazelcast-hibernate.version>
@@ -269,16 +269,16 @@
     <jimfs.version>1.3.2</jimfs.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <junit4.version>4.13.2</junit4.version>
     <kotlin-compiler.version>2.2.21</kotlin-compiler.version>
     <kryo.version>5.7.1</kryo.version>
     <log4j.version>2.25.1</log4j.version>
     <logback.version>1.5.18</logback.version>
-    <lz4.version>1.14.0</lz4.version>
+    <lz4.version>1.14.1</lz4.version>
     <mariadb.version>3.5.11</mariadb.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <microprofile-config.version>3.1</microprofile-config.version>
     <microprofile-health.version>4.0.1</microprofile-health.version>
     <jakarta-transaction.version>2.0.1</jakarta-transaction.version>
@@ -287,13 +287,13 @@
     <nullaway.version>0.14.3</nullaway.version>
     <openfeature.version>1.22.0</openfeature.version>
     <openliberty.version>26.0.0.3</openliberty.version>
-    <opentelemetry.version>1.66.0</opentelemetry.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <openwebbeans.version>4.0.3</openwebbeans.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.55.0</playwright.version>
     <postgresql.version>42.7.13</postgresql.version>
-    <progressbar.version>0.10.1</progressbar.version>
+    <progressbar.version>0.10.2</progressbar.version>
     <quarkus.version>3.33.2</quarkus.version>
     <mutiny.version>3.1.1</mutiny.version>
     <vertx.version>4.5.27</vertx.version>
@@ -301,8 +301,8 @@
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <redisson.version>4.8.0</redisson.version>
     <redisson-hibernate.version>4.2.0</redisson-hibernate.version>
-    <slf4j.version>2.0.18</slf4j.version>
-    <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <!-- the oldest supported version; classes compiled against it are also tested with the newer one -->
     <spring-boot.oldest.version>3.5.16</spring-boot.oldest.version>
     <spring-boot.version>4.2.0</spring-boot.version>
