@@ -178,9 +178,9 @@
         <configuration>
           <archive>
             <manifest>
-              <addClasspath>true</addClasspath>
               <mainClass>io.concordcache.server.Main</mainClass>
             </manifest>
+            <manifestFile>${project.build.directory}/class-path.mf</manifestFile>
           </archive>
         </configuration>
       </plugin>
@@ -214,6 +214,38 @@
               <target>
                 <delete dir="${project.build.directory}/concord/lib"/>
                 <delete dir="${project.build.directory}/concord/cache" quiet="true"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Maven's own order depends on whether tests are built -->
+            <id>sort-libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <pathconvert property="libraries" pathsep=" ">
+                  <restrict>
+                    <path refid="maven.runtime.classpath"/>
+                    <name name="*.jar"/>
+                  </restrict>
+                  <flattenmapper/>
+                </pathconvert>
+                <pathconvert property="sorted.libraries" pathsep=" ">
+                  <sort>
+                    <tokens>
+                      <propertyresource name="libraries"/>
+                      <stringtokenizer suppressdelims="true"/>
+                    </tokens>
+                  </sort>
+                </pathconvert>
+                <manifest file="${project.build.directory}/class-path.mf">
+                  <attribute name="Class-Path" value="${sorted.libraries}"/>
+                  <!-- the default names the exact JDK build -->
+                  <attribute name="Created-By" value="Apache Maven"/>
+                </manifest>
               </target>
             </configuration>
           </execution>

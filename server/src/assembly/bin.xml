@@ -22,6 +22,7 @@
       <includes>
         <include>bin/concord.cmd</include>
         <include>lib/**</include>
+        <include>licenses/**</include>
         <include>LICENSE</include>
         <include>NOTICE</include>
       </includes>
@@ -29,4 +30,22 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
   </fileSets>
+  <dependencySets>
+    <!-- the licenses and notices inside the libraries; licenses/index.txt covers the jars that have none -->
+    <dependencySet>
+      <outputDirectory>licenses/${artifact.artifactId}</outputDirectory>
+      <excludes>
+        <exclude>io.concordcache:*</exclude>
+      </excludes>
+      <unpack>true</unpack>
+      <unpackOptions>
+        <includes>
+          <include>**/LICENSE*</include>
+          <include>**/NOTICE*</include>
+        </includes>
+      </unpackOptions>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </dependencySet>
+  </dependencySets>
 </assembly>

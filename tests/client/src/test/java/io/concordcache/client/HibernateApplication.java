@@ -10,7 +10,7 @@ import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
 
 /** Reads a row until the second-level cache serves it. */
-final class HibernateApplication {
+public final class HibernateApplication {
     @Entity(name = "Book")
     @Cacheable
     static class Book {

@@ -8,7 +8,7 @@ import org.springframework.cache.annotation.EnableCaching;
 /** Calls a cached method twice. */
 @EnableAutoConfiguration
 @EnableCaching
-class SpringBootApplication {
+public class SpringBootApplication {
     private int calls;
 
     @Cacheable("prices")
