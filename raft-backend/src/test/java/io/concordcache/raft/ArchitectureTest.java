@@ -205,18 +205,8 @@ class ArchitectureTest {
             "evict");
 
     @ArchTest
-    static final ArchRule A_CLIENT_USES_LINKS = uses(
-            "client",
-            "settings",
-            "commit",
-            "link",
-            "node",
-            "shard.route",
-            "store",
-            "core",
-            "wire",
-            "tls",
-            "near");
+    static final ArchRule A_CLIENT_USES_LINKS =
+            uses("client", "settings", "commit", "link", "node", "shard.route", "store", "core", "wire", "tls", "near");
 
     @ArchTest
     static final ArchRule CONFIG_USES_THE_STORE_SPI_AND_WHAT_IT_SETS =

@@ -333,7 +333,8 @@ public final class ClientStore implements CacheStore, RemoteGroup, ShardChange.H
     private void refreshMembers() {
         long idle = counters.idleIntervals.incrementAndGet();
         if (idle < IDLE_REFRESH_INTERVALS || idle % IDLE_REFRESH_INTERVALS == 0 || servers.needsForwarding()) {
-            var unused = servers.refreshAsync(usageReporter.nextProbe()).thenAcceptAsync(usageReporter::report, scheduler);
+            var unused =
+                    servers.refreshAsync(usageReporter.nextProbe()).thenAcceptAsync(usageReporter::report, scheduler);
         }
     }
 

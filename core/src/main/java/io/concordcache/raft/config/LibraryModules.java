@@ -9,7 +9,8 @@ final class LibraryModules {
         Module own = LibraryModules.class.getModule();
         if (own.isNamed()) {
             try {
-                own.addReads(Class.forName(className, false, own.getClassLoader()).getModule());
+                own.addReads(
+                        Class.forName(className, false, own.getClassLoader()).getModule());
             } catch (ClassNotFoundException ignored) {
                 // The code that uses the library handles its absence.
             }

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param surplus entries that the client must invalidate before it relies on this grant: those that changed while the lease had
  *     lapsed, or more than this member tracks; null for none
  */
-public record SubLeaseGrant(long lease, long nanos, @Nullable Invalidation surplus) {
+public record SubLeaseGrant(
+        long lease, long nanos, @Nullable Invalidation surplus) {
     /** The lease number that means no lease. */
     public static final long NO_LEASE = 0;
 }

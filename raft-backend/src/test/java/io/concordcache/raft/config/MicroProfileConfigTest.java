@@ -140,7 +140,11 @@ class MicroProfileConfigTest {
                 Files.createDirectory(root.resolve("META-INF")).resolve("microprofile-config.properties"),
                 "concord.servers=a:1");
         URL[] path = {
-            root.toUri().toURL(), location(MicroProfileConfig.class), location(Marshaller.class), location(library), location(LoggerFactory.class)
+            root.toUri().toURL(),
+            location(MicroProfileConfig.class),
+            location(Marshaller.class),
+            location(library),
+            location(LoggerFactory.class)
         };
         try (URLClassLoader loader = new URLClassLoader(path, ClassLoader.getPlatformClassLoader())) {
             Class<?> type = loader.loadClass(SettingsLoader.class.getName());

@@ -239,8 +239,7 @@ class SubLeasesTest {
         SubLeases bound = new SubLeases(now -> 1_000 - now, 0, LEASE, MOST, 0);
         SubLeaseGrant granted = bound.renew("one", SubLeaseGrant.NO_LEASE, 400);
         assertThat(granted.nanos()).isBetween(580L, 590L);
-        assertThat(bound.renew("one", granted.lease(), 1_000))
-                .isEqualTo(new SubLeaseGrant(granted.lease(), 0, null));
+        assertThat(bound.renew("one", granted.lease(), 1_000)).isEqualTo(new SubLeaseGrant(granted.lease(), 0, null));
         assertThat(bound.renew("one", granted.lease(), 1_001).lease()).isEqualTo(SubLeaseGrant.NO_LEASE);
         assertThat(bound.allLeasesEnded(1_001)).isTrue();
     }
@@ -298,7 +297,8 @@ class SubLeasesTest {
         }
         long later = 2 * LEASE;
         bounded.appending(1, 0, write(0), later);
-        long busy = bounded.renewResumable("busy", SubLeaseGrant.NO_LEASE, later).lease();
+        long busy =
+                bounded.renewResumable("busy", SubLeaseGrant.NO_LEASE, later).lease();
         for (int key = 200; key < 400; key++) {
             bounded.tryRegister(busy, new Slot(CACHE, key(key)), 1, Expiry.NEVER, later);
         }

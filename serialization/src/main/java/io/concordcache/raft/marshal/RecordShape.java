@@ -58,7 +58,8 @@ public final class RecordShape {
         this.types = Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
         this.defaults = new Object[components.length];
         this.getters = new MethodHandle[components.length];
-        ObjectShape shape = new ObjectShape(type, ObjectShape.declaredFields(type), member -> member.setAccessible(true));
+        ObjectShape shape =
+                new ObjectShape(type, ObjectShape.declaredFields(type), member -> member.setAccessible(true));
         MethodHandles.Lookup lookup = MethodHandles.lookup();
         for (int i = 0; i < components.length; i++) {
             defaults[i] = shape.defaultValue(i);
@@ -66,7 +67,8 @@ public final class RecordShape {
             Field field = shape.fields().get(i);
             getters[i] = lookup.unreflectGetter(field).asType(MethodType.methodType(Object.class, Object.class));
         }
-        MethodHandle spreading = lookup.unreflectConstructor(shape.constructor()).asFixedArity();
+        MethodHandle spreading =
+                lookup.unreflectConstructor(shape.constructor()).asFixedArity();
         this.constructor = spreading.asType(spreading.type().generic()).asSpreader(Object[].class, components.length);
         this.header = header();
         this.inOrder = IntStream.range(0, components.length).toArray();
@@ -201,7 +203,7 @@ public final class RecordShape {
             try {
                 Class<?> type = Class.forName(className, false, loader);
                 ModuleAccess.request(type);
-            return type.isRecord() && !type.getModule().isOpen(type.getPackageName(), RecordShape.class.getModule())
+                return type.isRecord() && !type.getModule().isOpen(type.getPackageName(), RecordShape.class.getModule())
                         ? "the record " + className + " is not accessible; add 'opens " + type.getPackageName()
                                 + ";' to " + type.getModule()
                         : null;

@@ -23,7 +23,10 @@ public final class Compare {
     private static final String FACTORY = "hibernate.cache.region.factory_class";
     private static final int READS = 100;
 
-    private enum Instance { A, B }
+    private enum Instance {
+        A,
+        B
+    }
 
     /** A commit on A, and a read that should show it. */
     private record Case(String title, Consumer<Session> write, Instance reader, Function<Session, String> read) {}
@@ -32,15 +35,18 @@ public final class Compare {
     private record Answer(String text, long statements) {}
 
     private static final List<Case> CASES = List.of(
-            new Case("A raises a price from 10 to 12. B reads the product.",
+            new Case(
+                    "A raises a price from 10 to 12. B reads the product.",
                     session -> session.find(Product.class, 1L).price = 12,
                     Instance.B,
                     session -> "price " + session.find(Product.class, 1L).price),
-            new Case("A adds the first review by its owning side. A reads product.reviews.",
+            new Case(
+                    "A adds the first review by its owning side. A reads product.reviews.",
                     session -> session.persist(new Review(1, session.getReference(Product.class, 1L))),
                     Instance.A,
                     session -> "size " + session.find(Product.class, 1L).reviews.size()),
-            new Case("A deletes the product, and ON DELETE CASCADE its review. A looks for the review.",
+            new Case(
+                    "A deletes the product, and ON DELETE CASCADE its review. A looks for the review.",
                     session -> session.remove(session.find(Product.class, 1L)),
                     Instance.A,
                     session -> session.find(Review.class, 1L) == null ? "not found" : "found"));
@@ -54,7 +60,8 @@ public final class Compare {
     }
 
     static void show(PrintStream out) throws IOException {
-        out.println("Two instances of a Hibernate application, A and B, share a database. All caches have their defaults.");
+        out.println(
+                "Two instances of a Hibernate application, A and B, share a database. All caches have their defaults.");
         out.println("Ehcache runs in each instance, unclustered. With Concord, A is a member and B its client.");
 
         Map<String, ?> noCache = Map.of("hibernate.cache.use_second_level_cache", "false");
@@ -63,7 +70,11 @@ public final class Compare {
         Map<String, List<Answer>> answers = new LinkedHashMap<>();
         answers.put("no cache", right);
         answers.put("Ehcache", run(ehcache(), ehcache()));
-        answers.put("Concord", run(concord("concord:local?durability=memory&member=a&members=a=" + address), concord("concord://" + address)));
+        answers.put(
+                "Concord",
+                run(
+                        concord("concord:local?durability=memory&member=a&members=a=" + address),
+                        concord("concord://" + address)));
 
         for (int i = 0; i < CASES.size(); i++) {
             out.printf("%n%s%n", CASES.get(i).title);
@@ -73,8 +84,10 @@ public final class Compare {
             }
         }
         out.printf("%nSQL statements of the %d reads before these commits:%n", READS * CASES.size());
-        answers.forEach((cache, all) -> out.printf("  %-9s %d%n", cache, all.stream().mapToLong(Answer::statements).sum()));
-        out.println("\nEhcache needs clustering for the first case, and for the others code or settings that evict the stale entries.");
+        answers.forEach((cache, all) -> out.printf(
+                "  %-9s %d%n", cache, all.stream().mapToLong(Answer::statements).sum()));
+        out.println(
+                "\nEhcache needs clustering for the first case, and for the others code or settings that evict the stale entries.");
     }
 
     private static List<Answer> run(Map<String, ?> settingsOfA, Map<String, ?> settingsOfB) {
@@ -82,7 +95,9 @@ public final class Compare {
         try (SessionFactory a = open(url, settingsOfA);
                 SessionFactory b = open(url, settingsOfB)) {
             a.inTransaction(session -> session.persist(new Product(1, 10)));
-            return CASES.stream().map(each -> answer(each, a, each.reader == Instance.A ? a : b)).toList();
+            return CASES.stream()
+                    .map(each -> answer(each, a, each.reader == Instance.A ? a : b))
+                    .toList();
         }
     }
 
@@ -109,7 +124,11 @@ public final class Compare {
 
     /** The session factory closes the manager. */
     private static Map<String, ?> ehcache() {
-        return Map.of(FACTORY, "jcache", "hibernate.javax.cache.cache_manager", new EhcacheCachingProvider().getCacheManager());
+        return Map.of(
+                FACTORY,
+                "jcache",
+                "hibernate.javax.cache.cache_manager",
+                new EhcacheCachingProvider().getCacheManager());
     }
 
     private static Map<String, ?> concord(String uri) {

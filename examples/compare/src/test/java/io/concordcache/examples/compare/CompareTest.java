@@ -24,6 +24,9 @@ class CompareTest {
     }
 
     private static List<String> answers(String output, String cache) {
-        return output.lines().filter(line -> line.startsWith("  " + cache)).map(line -> line.replace(cache, "").strip()).toList();
+        return output.lines()
+                .filter(line -> line.startsWith("  " + cache))
+                .map(line -> line.replace(cache, "").strip())
+                .toList();
     }
 }

@@ -33,7 +33,11 @@ public final class EqualsProbe {
      * @param values the field values of the original, or of an equal object
      */
     public static boolean ignoresChange(
-            Object original, ObjectShape shape, List<@Nullable Object> values, int field, @Nullable Object replacement) {
+            Object original,
+            ObjectShape shape,
+            List<@Nullable Object> values,
+            int field,
+            @Nullable Object replacement) {
         return holds(() -> {
             Object copy = shape.tryCreate(
                     replaced(values, field, replacement), Runtime.version().feature());

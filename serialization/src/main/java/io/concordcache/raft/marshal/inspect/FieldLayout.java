@@ -83,7 +83,8 @@ public final class FieldLayout {
         hasReadHook |= FieldTypes.declares(owner, "readObject", ObjectInputStream.class)
                 || FieldTypes.declares(owner, "readObjectNoData");
         for (Field field : owner.getDeclaredFields()) {
-            hasWriteHook |= Modifier.isStatic(field.getModifiers()) && field.getName().equals("serialPersistentFields");
+            hasWriteHook |=
+                    Modifier.isStatic(field.getModifiers()) && field.getName().equals("serialPersistentFields");
         }
     }
 

@@ -186,8 +186,8 @@ public final class KeyComparison extends GraphComparison<Object> {
                                     || isOrderDetermined(FieldLayout.get(field, part), FieldLayout.get(field, copy)));
             return isPreserved ? Result.SAME_CONTENT : Result.DIFFERENT;
         }
-        boolean ignoresTransients =
-                layout.transients().isEmpty() || EqualsProbe.areEqual(part, FieldCopier.copyWithout(part, layout.transients()));
+        boolean ignoresTransients = layout.transients().isEmpty()
+                || EqualsProbe.areEqual(part, FieldCopier.copyWithout(part, layout.transients()));
         return ignoresTransients ? result : result.and(compareFields(part, copy, layout.transients()));
     }
 
@@ -261,7 +261,8 @@ public final class KeyComparison extends GraphComparison<Object> {
         Map<Field, @Nullable Object> originals = new HashMap<>();
         for (Field field : layout.serialized()) {
             Object value = FieldLayout.get(field, part);
-            if (value != null && (HibernateObjects.isLazy(value) || !EqualsProbe.areEqual(value, FieldLayout.get(field, copy)))) {
+            if (value != null
+                    && (HibernateObjects.isLazy(value) || !EqualsProbe.areEqual(value, FieldLayout.get(field, copy)))) {
                 originals.put(field, value);
             }
         }
