@@ -13,6 +13,7 @@ import io.concordcache.hibernate.read.ShallowResultCheck;
 import io.concordcache.hibernate.region.QueryResultsRegionImpl;
 import io.concordcache.hibernate.region.TimestampsRegionImpl;
 import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
 import java.lang.ref.WeakReference;
@@ -54,6 +55,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConcordRegionFactory implements RegionFactory, ServiceRegistryAwareService, StoreHolder {
     static final String REFERENCE_ENTRIES = "hibernate.cache.use_reference_entries";
 
+    private static final String JCACHE_URI = "hibernate.javax.cache.uri";
     private static final long serialVersionUID = 1;
 
     /** Lets the integrator find a factory that the application has wrapped in its own. */
@@ -167,6 +169,13 @@ public final class ConcordRegionFactory implements RegionFactory, ServiceRegistr
                     REFERENCE_ENTRIES + " caches instances, which cannot be shared between nodes; set it to false");
         }
         RegionSettings settings = RegionSettings.of(properties);
+        if (properties.get(JCACHE_URI) != null && settings.inherited() == null) {
+            Log.of(ConcordRegionFactory.class)
+                    .warn(
+                            "{} is ignored, with the bounds and TTLs that it configures. Move them to the settings {}*, and remove it (see docs/migration.md)",
+                            JCACHE_URI,
+                            RegionSettings.PREFIX);
+        }
         if (settings.onUnavailable() == LockFailurePolicy.OUTBOX && options.isMultiTenancyEnabled()) {
             throw new CacheException(
                     RegionSettings.PREFIX
