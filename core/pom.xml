@@ -148,57 +148,8 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <useModulePath>false</useModulePath>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- A second execution of the compiler plugin would make every build recompile all dependent modules. -->
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>module-descriptor</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <!-- Serialization has a module name only as a jar, so only in builds that package. -->
-                <condition property="descriptor" value="module-info.java" else="none">
-                  <available file="${io.concordcache:concord-serialization:jar}" type="file"/>
-                </condition>
-                <property name="versioned" location="${project.build.outputDirectory}/META-INF/versions/17"/>
-                <mkdir dir="${versioned}"/>
-                <javac srcdir="${project.basedir}/src/main/module" includes="${descriptor}" destdir="${versioned}" sourcepath=""
-                       release="17" modulepathref="maven.compile.classpath" includeantruntime="false">
-                  <compilerarg value="--patch-module=${module.name}=${project.build.outputDirectory}"/>
-                  <compilerarg value="--module-version=${project.version}"/>
-                </javac>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <execution>
-            <id>default-jar</id>
-            <configuration>
-              <archive>
-                <manifestEntries>
-                  <Multi-Release>true</Multi-Release>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
           <execution>
             <goals>
               <goal>test-jar</goal>
@@ -211,7 +162,6 @@
         <configuration>
           <!-- nothing else can be built meanwhile, and some tests wait for timeouts -->
           <forkCount>2</forkCount>
-          <useModulePath>false</useModulePath>
         </configuration>
       </plugin>
     </plugins>

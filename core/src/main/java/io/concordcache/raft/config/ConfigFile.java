@@ -25,7 +25,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.common.Anchor;
 import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
@@ -40,6 +39,8 @@ import org.snakeyaml.engine.v2.events.StreamEndEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
  * Reads the configuration file: one YAML document with a mapping of settings. Nested mappings and dotted keys are
@@ -50,7 +51,6 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  */
 final class ConfigFile {
     static {
-        LibraryModules.read("org.snakeyaml.engine.v2.api.LoadSettings");
     }
 
     static final String NOT_XML =
@@ -78,7 +78,8 @@ final class ConfigFile {
                 .matcher(content.text())
                 .replaceAll(start -> Matcher.quoteReplacement(TextFile.withPlainSpaces(start.group())));
         LoadSettings settings = LoadSettings.builder().setLabel(file).build();
-        this.events = new Parse(settings).parseString(text).iterator();
+        // The module of SnakeYAML Engine 3 does not export its Parse class.
+        this.events = new ParserImpl(settings, new StreamReader(settings, text));
     }
 
     /**

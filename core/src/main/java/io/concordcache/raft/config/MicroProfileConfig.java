@@ -29,7 +29,6 @@ public final class MicroProfileConfig {
     private static final String SPRING_STARTER = "io/concordcache/spring/ConcordAutoConfiguration.class";
 
     static {
-        LibraryModules.read("org.eclipse.microprofile.config.Config");
     }
 
     private MicroProfileConfig() {}

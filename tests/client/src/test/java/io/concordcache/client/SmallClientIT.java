@@ -11,7 +11,6 @@ import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
 import java.io.File;
 import java.io.IOException;
-import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +36,7 @@ class SmallClientIT {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path EXAMPLE = ROOT.resolve("examples/client/src/main/java");
     private static final String MAIN = "com.example.orders.Orders";
+    private static final Path MAIN_SOURCE = EXAMPLE.resolve(MAIN.replace('.', '/') + ".java");
     private static final String BACKEND = "io.concordcache:concord-raft-backend";
     private static final String PREVIOUS = ""; // the default of faults/previous
     private static final String LAST_WITH_GRPC_STREAMS = "0.3.0";
@@ -90,6 +90,20 @@ class SmallClientIT {
 
     @Test
     @Tag("slow")
+    void readsAConfigurationFileOnTheModulePath() throws Exception {
+        Path file = Files.writeString(directory.resolve("concord.yaml"), "caches.orders.max-entries: several");
+        Path source = Files.writeString(
+                directory.resolve("Orders.java"),
+                Files.readString(MAIN_SOURCE)
+                        .replace(
+                                "getCacheManager()",
+                                "getCacheManager(java.net.URI.create(\"" + file.toUri() + "\"), null)"));
+        assertThat(run(asModule(client(servers.members()), compile(EXAMPLE.resolve("module-info.java"), source)), 1))
+                .contains("caches.orders.max-entries", "several");
+    }
+
+    @Test
+    @Tag("slow")
     void runsInALinkedRuntime() throws Exception {
         Path runtime = directory.resolve("runtime");
         tool("jlink", "--add-modules", fromManual("jlink --add-modules (\\S+)"), "--output", runtime.toString());
@@ -117,19 +131,12 @@ class SmallClientIT {
     }
 
     @Test
-    void requiringTheCoreGivesAllItsPackagesAndSerialization() throws IOException {
-        ModuleDescriptor core = ModuleFinder.of(
-                        entries(bundle("jcache-client")).map(Path::of).toArray(Path[]::new))
-                .find("io.concordcache.raft")
-                .orElseThrow()
-                .descriptor();
-        assertThat(core.exports())
-                .extracting(ModuleDescriptor.Exports::source)
-                .containsExactlyInAnyOrderElementsOf(core.packages());
-        assertThat(core.requires())
-                .filteredOn(required -> required.modifiers().contains(ModuleDescriptor.Requires.Modifier.TRANSITIVE))
-                .extracting(ModuleDescriptor.Requires::name)
-                .containsExactly("io.concordcache.serialization");
+    void requiringTheProviderGivesTheTypesOfTheCoreAndSerialization() throws IOException {
+        ModuleFinder jars =
+                ModuleFinder.of(entries(bundle("jcache-client")).map(Path::of).toArray(Path[]::new));
+        assertThat(List.of("io.concordcache.jcache", "io.concordcache.raft", "io.concordcache.serialization"))
+                .as("a module that requires one automatic module reads all of them")
+                .allMatch(name -> jars.find(name).orElseThrow().descriptor().isAutomatic());
     }
 
     @Test
@@ -270,15 +277,12 @@ class SmallClientIT {
     }
 
     private static String compile(Path moduleInfo) throws IOException {
+        return compile(moduleInfo, MAIN_SOURCE);
+    }
+
+    private static String compile(Path moduleInfo, Path source) throws IOException {
         String classes = Files.createTempDirectory(directory, "classes").toString();
-        tool(
-                "javac",
-                "-p",
-                bundle("jcache-client"),
-                "-d",
-                classes,
-                moduleInfo.toString(),
-                EXAMPLE.resolve(MAIN.replace('.', '/') + ".java").toString());
+        tool("javac", "-p", bundle("jcache-client"), "-d", classes, moduleInfo.toString(), source.toString());
         return classes;
     }
 
