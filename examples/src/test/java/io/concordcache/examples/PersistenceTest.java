@@ -141,7 +141,7 @@ class PersistenceTest {
                 return statistics.getQueryCacheHitCount() > 0;
             });
 
-            sessionFactory.getCache().evict(Country.class, "fr");
+            sessionFactory.getCache().evict(Country.class, "fr"); // cached queries keep the old row
             assertThat(sessionFactory.getCache().contains(Country.class, "fr")).isFalse();
             sessionFactory.getCache().evictAllRegions(); // also collections and queries
             statistics.clear();
