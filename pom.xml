@@ -80,7 +80,7 @@
     <!-- Tests count SQL statements, and on a busy machine the deadline would turn hits into misses. -->
     <test.read.timeout>-Dhibernate.cache.concord.read-timeout=off</test.read.timeout>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- The automatic module name; each published module overrides it. -->
     <module.name>io.concordcache.unpublished</module.name>
     <!-- Extra options for test JVMs; modules override this. -->
