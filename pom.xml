@@ -34,6 +34,7 @@
   <modules>
     <module>bom</module>
     <module>serialization</module>
+    <module>module-descriptor</module>
     <module>core</module>
     <module>client</module>
     <module>raft-backend</module>
@@ -340,6 +341,11 @@
       <dependency>
         <groupId>io.concordcache</groupId>
         <artifactId>concord-serialization</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.concordcache</groupId>
+        <artifactId>concord-module-descriptor</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

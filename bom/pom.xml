@@ -101,6 +101,11 @@
       </dependency>
       <dependency>
         <groupId>io.concordcache</groupId>
+        <artifactId>concord-module-descriptor</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.concordcache</groupId>
         <artifactId>concord-core</artifactId>
         <version>${project.version}</version>
       </dependency>

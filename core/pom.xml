@@ -15,7 +15,7 @@
   <description>The state machine, wire formats, store SPI and configuration; without a network</description>
 
   <properties>
-    <module.name>io.concordcache.raft</module.name>
+    <module.name>io.concordcache.core</module.name>
     <!-- without the names of local variables, which keeps the small client below 5 MB -->
     <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
   </properties>
@@ -24,6 +24,10 @@
     <dependency>
       <groupId>io.concordcache</groupId>
       <artifactId>concord-serialization</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.concordcache</groupId>
+      <artifactId>concord-module-descriptor</artifactId>
     </dependency>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>

@@ -122,7 +122,7 @@ class ArchitectureTest {
     static final ArchRule MARSHAL_KNOWS_NO_STORE = uses("marshal", "bytes");
 
     @ArchTest
-    static final ArchRule NEAR_USES_THE_STORE_SPI = uses("near", "store", "core");
+    static final ArchRule NEAR_USES_THE_STORE_SPI = uses("near", "store", "core", "marshal.inspect");
 
     @ArchTest
     static final ArchRule LEASE_USES_THE_CORE_AND_NEAR_CACHES = uses("lease", "near", "core");

@@ -4,6 +4,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.HeapLayout;
+import io.concordcache.raft.marshal.inspect.ModuleAccess;
 import io.concordcache.raft.store.JvmHeap;
 import java.io.File;
 import java.lang.reflect.Array;
@@ -63,10 +64,14 @@ public final class HeapEstimator {
     private static final ClassValue<Field[]> REFERENCES = new ClassValue<>() {
         @Override
         protected Field[] computeValue(Class<?> type) {
-            return instanceFields(type).stream()
+            Field[] fields = instanceFields(type).stream()
                     .filter(field -> !field.getType().isPrimitive() && !Modifier.isTransient(field.getModifiers()))
                     .filter(field -> !isJdk(field.getDeclaringClass()))
                     .toArray(Field[]::new);
+            for (Field field : fields) {
+                ModuleAccess.request(field.getDeclaringClass());
+            }
+            return fields;
         }
     };
 

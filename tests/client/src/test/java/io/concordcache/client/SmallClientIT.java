@@ -122,7 +122,7 @@ class SmallClientIT {
     }
 
     @Test
-    void aPackageMayBeOpenToTheCoreOnly() throws Exception {
+    void aPackageMayBeOpenToTheStoreModuleOnly() throws Exception {
         Path qualified = Files.writeString(
                 directory.resolve("module-info.java"),
                 "module com.example.orders { requires cache.api; opens com.example.orders to io.concordcache.raft; }");
@@ -134,9 +134,26 @@ class SmallClientIT {
     void requiringTheProviderGivesTheTypesOfTheCoreAndSerialization() throws IOException {
         ModuleFinder jars =
                 ModuleFinder.of(entries(bundle("jcache-client")).map(Path::of).toArray(Path[]::new));
-        assertThat(List.of("io.concordcache.jcache", "io.concordcache.raft", "io.concordcache.serialization"))
+        assertThat(List.of("io.concordcache.jcache", "io.concordcache.core", "io.concordcache.serialization"))
                 .as("a module that requires one automatic module reads all of them")
                 .allMatch(name -> jars.find(name).orElseThrow().descriptor().isAutomatic());
+    }
+
+    @Test
+    void theStoreModuleGivesItsReleasedTypesOnMavensModulePath() throws IOException {
+        Path sources = ROOT.resolve("tests/release/modular/src/main/java");
+        ModuleFinder jars =
+                ModuleFinder.of(entries(bundle("jcache-client")).map(Path::of).toArray(Path[]::new));
+        tool(
+                "javac",
+                "-p",
+                requiredJars(jars, "io.concordcache.raft").collect(Collectors.joining(File.pathSeparator)),
+                "-cp",
+                bundle("jcache-client"),
+                "-d",
+                Files.createTempDirectory(directory, "classes").toString(),
+                sources.resolve("module-info.java").toString(),
+                sources.resolve("com/example/codec/RoundTrip.java").toString());
     }
 
     @Test
@@ -251,6 +268,15 @@ class SmallClientIT {
 
     private static String bundle(String name) throws IOException {
         return Files.readString(ROOT.resolve("bundles/" + name + "/target/class-path"));
+    }
+
+    /** Maven leaves every jar on the class path that no module descriptor requires. */
+    private static Stream<String> requiredJars(ModuleFinder jars, String module) {
+        return jars.find(module).stream()
+                .flatMap(found -> Stream.concat(
+                        Stream.of(Path.of(found.location().orElseThrow()).toString()),
+                        found.descriptor().requires().stream()
+                                .flatMap(required -> requiredJars(jars, required.name()))));
     }
 
     private static String backend() {

@@ -38,7 +38,8 @@ final class QuarkusProject {
         link(downloads.resolve("io"), repository.resolve("io"), "concordcache");
         install("parent", "pom.xml", ".pom");
         install("bom", "bom/pom.xml", ".pom");
-        for (String module : List.of("serialization", "core", "client", "raft-backend", "hibernate-region")) {
+        for (String module :
+                List.of("serialization", "module-descriptor", "core", "client", "raft-backend", "hibernate-region")) {
             install(module, module + "/pom.xml", ".pom");
             install(module, module + "/target/concord-" + module + "-" + VERSION + ".jar", ".jar");
         }

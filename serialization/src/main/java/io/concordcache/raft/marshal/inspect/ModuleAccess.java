@@ -2,7 +2,7 @@ package io.concordcache.raft.marshal.inspect;
 
 import java.util.ServiceLoader;
 
-/** Gives serialization access to the packages that an application opens only to the module {@code io.concordcache.raft}. */
+/** Gives the core and serialization access to the packages that an application opens only to the module {@code io.concordcache.raft}. */
 public final class ModuleAccess {
 
     private ModuleAccess() {}

@@ -1,7 +1,7 @@
 package io.concordcache.raft.marshal.inspect;
 
-/** A service of a module that shares its reflective access with serialization. */
+/** A service of a module that shares its reflective access with the core and serialization. */
 public interface ModuleOpener {
-    /** Opens the package of this class to serialization, if it is open to the provider's module. */
+    /** Opens the package of this class to both, if it is open to the provider's module. */
     void open(Class<?> type);
 }

@@ -1,0 +1,3 @@
+module com.example.codec {
+    requires io.concordcache.raft;
+}
