@@ -73,8 +73,12 @@ class LeaseFaultsIT extends FaultsFixture {
             if (said.equals("ended")) {
                 writersKilled.add(key);
             } else {
-                writes += Register.parse(said).calls();
-                ops.addAll(Register.parse(said).writes(key, key));
+                List<Op> attempts = Register.parse(said).writes(key, key);
+                // Without a quorum, attempts fail at once, by the thousand.
+                writes += attempts.stream()
+                        .filter(op -> op.outcome() == Op.Outcome.OK)
+                        .count();
+                ops.addAll(attempts);
             }
         }
 
