@@ -223,7 +223,7 @@ class CacheReportTest {
 
             for (int i = 0; i < 2; i++) {
                 app.inTransaction(session -> {
-                    var query = session.createQuery("select amount from Price", Integer.class)
+                    var query = session.createSelectionQuery("select amount from Price", Integer.class)
                             .setCacheable(true)
                             .setCacheRegion("amounts");
                     query.list();

@@ -234,8 +234,9 @@ class VerifyTest {
     }
 
     private static Function<Session, ?> query(String hql) {
-        return session ->
-                session.createQuery(hql, Object.class).setCacheable(true).list();
+        return session -> session.createSelectionQuery(hql, Object.class)
+                .setCacheable(true)
+                .list();
     }
 
     private void assertEachKindIsFound(CacheStore on, Map<String, ?> settings) {
@@ -247,7 +248,7 @@ class VerifyTest {
                 "update VersionedItem set name = 'mate', version = 1",
                 "mate");
         assertFoundOnce(
-                session -> session.createQuery("from VersionedItem", VersionedItem.class)
+                session -> session.createSelectionQuery("from VersionedItem", VersionedItem.class)
                         .setCacheable(true)
                         .list()
                         .get(0)

@@ -136,11 +136,12 @@ class SqlChangesTest extends ChangeFixture {
     @Test
     void keysHaveTheTenantOfTheirRow() {
         app = open(Map.of(), Shop.Note.class);
-        change("insert into Note (id, tenant, name) values (1, 'north', 'moved'), (2, 'north', 'kept')");
+        // Hibernate 8 adds row-level security, which applies to the table's owner too.
+        changeAsSuperuser("insert into Note (id, tenant, name) values (1, 'north', 'moved'), (2, 'north', 'kept')");
         find(Shop.Note.class, 1L).as("north").caches("moved");
         find(Shop.Note.class, 2L).as("north").caches("kept");
 
-        change("update Note set tenant = 'south' where id = 1");
+        changeAsSuperuser("update Note set tenant = 'south' where id = 1");
 
         assertThat(find(Shop.Note.class, 1L).as("north").get()).isEqualTo("null");
         find(Shop.Note.class, 2L).as("north").stillHits("kept");
