@@ -318,6 +318,6 @@ final class ConfigFile {
     }
 
     private ConfigurationException problem(Event event, String text) {
-        return new ConfigurationException(place(file, event.getStartMark()) + ": " + text);
+        return new ConfigurationException(place(file, event.getStartMark()) + ": " + MessageText.line(text));
     }
 }

@@ -26,6 +26,14 @@ class ConfigFileTest {
     }
 
     @Test
+    void aMessageEscapesTheControlCharactersOfAKey() {
+        byte[] file = "caches:\n  'a\177': {max-bytes: }".getBytes(StandardCharsets.UTF_8);
+
+        assertThatThrownBy(() -> ConfigFile.parse("concord.yaml", file))
+                .hasMessageContaining("caches.a\\u007F.max-bytes has no value");
+    }
+
+    @Test
     void nestedAndDottedKeysMeanTheSame() {
         assertThat(parse("""
                                 # a comment
