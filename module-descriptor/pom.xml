@@ -69,9 +69,29 @@
                     requires transitive io.concordcache.serialization;
 
                     provides io.concordcache.raft.marshal.inspect.ModuleOpener with io.concordcache.descriptor.PackageOpener;
+                    provides java.util.spi.ToolProvider with io.concordcache.descriptor.ResolutionTrigger;
                   }
                 </moduleInfoSource>
               </module>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- ModiTect leaves the jar readable only by its owner -->
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <setpermissions mode="644" nonPosixMode="pass">
+                  <file file="${project.build.directory}/${project.build.finalName}.jar"/>
+                </setpermissions>
+              </target>
             </configuration>
           </execution>
         </executions>

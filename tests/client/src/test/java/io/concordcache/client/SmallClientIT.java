@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -126,8 +127,20 @@ class SmallClientIT {
         Path qualified = Files.writeString(
                 directory.resolve("module-info.java"),
                 "module com.example.orders { requires cache.api; opens com.example.orders to io.concordcache.raft; }");
-        assertThat(run(asModule(client(servers.members()), compile(qualified)), 0))
-                .contains(RESULTS);
+        List<String> command = asModule(client(servers.members()), compile(qualified));
+        command.set(command.indexOf("--add-modules") + 1, "ALL-DEFAULT,org.slf4j,com.github.benmanes.caffeine");
+        assertThat(run(command, 0)).as("although nothing requires that module").contains(RESULTS);
+
+        String descriptor = File.pathSeparator + ownClassPath("concord-module-descriptor.*");
+        command.replaceAll(argument -> argument.replace(descriptor, ""));
+        assertThat(run(command, 1)).contains("add io.concordcache:concord-module-descriptor");
+    }
+
+    @Test
+    @Tag("system")
+    void theRewrittenDescriptorJarIsReadableByAllUsers() throws IOException {
+        assertThat(Files.getPosixFilePermissions(Path.of(ownClassPath("concord-module-descriptor.*"))))
+                .contains(PosixFilePermission.OTHERS_READ);
     }
 
     @Test

@@ -26,8 +26,8 @@ public final class FieldLayout {
     private static final ClassValue<Optional<ObjectShape>> SHAPES = new ClassValue<>() {
         @Override
         protected Optional<ObjectShape> computeValue(Class<?> type) {
+            ModuleAccess.request(type);
             try {
-                ModuleAccess.request(type);
                 List<Field> fields = type.isRecord() ? ObjectShape.declaredFields(type) : of(type).all;
                 return Optional.of(new ObjectShape(type, fields, member -> member.setAccessible(true)));
             } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
