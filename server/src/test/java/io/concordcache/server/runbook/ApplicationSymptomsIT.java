@@ -9,11 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.CacheOutcomeUnknownException;
 import io.concordcache.jcache.ConcordCachingProvider;
-import java.io.IOException;
 import java.io.Serializable;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
@@ -128,7 +125,7 @@ class ApplicationSymptomsIT extends ClusterFixture {
 
     @Test
     @Covers("a warning that listeners missed changes")
-    void aClientWhoseServerLostItsHistoryWarnsOfMissedChanges() throws IOException {
+    void aClientWhoseServerLostItsHistoryWarnsOfMissedChanges() {
         ServerProcess a = bootstrap("a", DISK, "").get("a");
         List<String> warnings = new CopyOnWriteArrayList<>();
         Handler handler = new Handler() {
@@ -151,11 +148,15 @@ class ApplicationSymptomsIT extends ClusterFixture {
                     FactoryBuilder.factoryOf(IdleListener.class), null, false, false));
 
             a.kill();
-            for (Path hint : a.files("watched-caches")) {
-                Files.delete(hint);
-            }
+            // The change happens out of the client's reach, and a snapshot has no history.
+            String known = a.address();
+            a.moveToNewAddress();
             a.start().awaitReady();
             a.write("k", "new");
+            a.concord("snapshot " + a.name()).succeeded();
+            a.kill();
+            a.moveTo(known);
+            a.start().awaitReady();
 
             await().untilAsserted(
                             () -> assertThat(warnings).anyMatch(line -> line.contains("may have missed changes")));
