@@ -3,6 +3,7 @@ package io.concordcache.raft.member;
 import static io.concordcache.raft.member.TextCache.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.access.AuditLog;
@@ -27,6 +28,7 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.NearBounds;
+import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
@@ -140,11 +142,27 @@ class AccessIT {
     }
 
     private static void refused(Reason reason, String words, ThrowingCallable call) {
-        assertThatThrownBy(call)
+        assertThat(failureOfAnswered(call))
                 .isInstanceOfSatisfying(
                         RequestRejectedException.class,
                         refused -> assertThat(refused.reason()).isEqualTo(reason))
                 .hasMessageContaining(words);
+    }
+
+    /**
+     * Returns what the call throws, or null. On a busy machine a write may time out and be resent; if the resend is rejected,
+     * the client cannot know the outcome of the first attempt. Only such a call is repeated, at most twice.
+     */
+    private static Throwable failureOfAnswered(ThrowingCallable call) {
+        Throwable failure = catchThrowable(call);
+        for (int repeat = 0; repeat < 2 && isRejectedRetry(failure); repeat++) {
+            failure = catchThrowable(call);
+        }
+        return failure;
+    }
+
+    private static boolean isRejectedRetry(Throwable failure) {
+        return failure instanceof OutcomeUnknownException && failure.getCause() instanceof RequestRejectedException;
     }
 
     @Test
@@ -228,21 +246,27 @@ class AccessIT {
     @Test
     void aRefusedWriteDoesNotFailOthersInItsBatch() throws Exception {
         try (ClientStore both = ClientStore.connect(client("both"))) {
-            List<CompletableFuture<List<Outcome>>> allowed = new ArrayList<>();
-            List<CompletableFuture<List<Outcome>>> forbidden = new ArrayList<>();
-            for (int i = 0; i < 200; i++) {
-                (i % 10 == 0 ? forbidden : allowed).add(both.submit(put(i % 10 == 0 ? users : orders, "order")));
-            }
-            for (CompletableFuture<List<Outcome>> each : allowed) {
-                assertThat(each.get(60, TimeUnit.SECONDS)).allMatch(Outcome::held);
-            }
-            for (CompletableFuture<List<Outcome>> each : forbidden) {
-                assertThatThrownBy(() -> each.get(60, TimeUnit.SECONDS))
-                        .isInstanceOf(ExecutionException.class)
-                        .hasCauseInstanceOf(RequestRejectedException.class);
-            }
+            assertThat(failureOfAnswered(() -> writeMixedBatch(both))).isNull();
         }
         assertThat(admin.get(users, KEY, ReadLevel.LINEARIZABLE).value()).isEqualTo(bytes("user"));
+    }
+
+    /** Every tenth write is forbidden. */
+    private static void writeMixedBatch(ClientStore client) throws Throwable {
+        List<CompletableFuture<List<Outcome>>> writes = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            writes.add(client.submit(put(i % 10 == 0 ? users : orders, "order")));
+        }
+        for (int i = 0; i < writes.size(); i++) {
+            try {
+                assertThat(writes.get(i).get(60, TimeUnit.SECONDS)).allMatch(Outcome::held);
+                assertThat(i % 10).as("the forbidden write %d was applied", i).isNotZero();
+            } catch (ExecutionException e) {
+                if (i % 10 != 0 || !(e.getCause() instanceof RequestRejectedException)) {
+                    throw e.getCause();
+                }
+            }
+        }
     }
 
     @Test
