@@ -7,7 +7,9 @@ import io.concordcache.hibernate.Stateless;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.hibernate.CacheMode;
+import org.hibernate.Session;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,7 +110,7 @@ class ReusedKeyTest extends ChangeFixture {
         app = open(SETTINGS, Shop.Category.class, Shop.Product.class, Shop.Shelf.class);
         change(
                 "insert into Category (id) values (1), (2); insert into Shelf (id, category_id, zone, aisle, height, name) values (1, 1, 'n', 2, 3, 'old')");
-        Read shelf = read(session -> session.byNaturalId(Shop.Shelf.class)
+        Read shelf = readInTransaction(session -> session.byNaturalId(Shop.Shelf.class)
                 .using("category", session.getReference(Shop.Category.class, 1L))
                 .using("place", new Shop.Place("n", 2))
                 .using("height", 3)
@@ -117,9 +119,19 @@ class ReusedKeyTest extends ChangeFixture {
 
         sql("update Shelf set category_id = 2, name = 'new'");
         app.getCache().evictEntityData(Shop.Shelf.class, 1L);
-        find(Shop.Shelf.class, 1L).caches("new");
+        readInTransaction(session -> session.find(Shop.Shelf.class, 1L)).caches("new");
 
         assertThat(shelf.get()).isEqualTo("null");
+    }
+
+    /** Hibernate 7.1 initializes a proxy in a natural id for a log message. Outside a transaction that fails, even without a cache. */
+    private Read readInTransaction(Function<Session, Object> work) {
+        return read(session -> {
+            session.beginTransaction();
+            Object result = work.apply(session);
+            session.getTransaction().commit();
+            return result;
+        });
     }
 
     private void insert(Writer writer, Object entity) {
