@@ -14,10 +14,12 @@ import io.concordcache.raft.ratis.statemachine.StateMachineListener;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.MemoryBudget;
+import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -36,6 +38,7 @@ class RatisMemberTest {
     Path directory;
 
     private volatile Runnable beforeAppend = () -> {};
+    private final CompletableFuture<Void> steppedDown = new CompletableFuture<>();
 
     @Test
     void anEntryThatIsAppliedBeforeRatisRegistersItsRequestLeavesTheBacklog() throws Exception {
@@ -71,6 +74,35 @@ class RatisMemberTest {
                 assertThat((Map<?, ?>) field(requests, "map", Map.class)).isEmpty();
             });
         }
+    }
+
+    @Test
+    void aRequestLeavesTheBacklogIfTheLeaderStopsDuringTheReply() throws Exception {
+        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        CompletableFuture<Void> replying = new CompletableFuture<>();
+        RatisMember member = RatisLauncher.startSingleNode(settings, directory, stateMachine(settings));
+        try (member) {
+            await().until(member::isReady);
+            Object leader = field(member, "division.role.leaderState", AtomicReference.class)
+                    .get();
+            Object requests = field(leader, "pendingRequests.pendingRequests", Object.class);
+            Field map = requests.getClass().getDeclaredField("map");
+            map.setAccessible(true);
+            map.set(requests, new ConcurrentHashMap<Object, Object>() {
+                @Override
+                public Object remove(Object key) {
+                    Object request = super.remove(key);
+                    replying.complete(null);
+                    steppedDown.join();
+                    return request;
+                }
+            });
+
+            member.append(LogEntry.registration(0)).get();
+            replying.get();
+        }
+
+        assertThat(field(member, "backlog.entries", Integer.class)).isZero();
     }
 
     /** gRPC never terminates if the port's event loops stop before it has shut down. */
@@ -121,7 +153,12 @@ class RatisMemberTest {
                         beforeAppend.run();
                     }
                 },
-                new StateMachineListener() {},
+                new StateMachineListener() {
+                    @Override
+                    public void notLeading() {
+                        steppedDown.complete(null);
+                    }
+                },
                 Runnable::run,
                 () -> {});
     }

@@ -8,12 +8,16 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.MemoizedSupplier;
+import org.apache.ratis.util.ResourceSemaphore;
 import org.slf4j.Logger;
 
 /** Reflective access to the internals of a Ratis 3.3.0 server. */
@@ -71,6 +75,14 @@ public final class RatisInternals {
         Object value = field.get(of);
         if (value == null) {
             throw new NoSuchFieldException(field + " is null");
+        }
+        return value;
+    }
+
+    private static Object getPath(Object root, String... fields) throws ReflectiveOperationException {
+        Object value = root;
+        for (String name : fields) {
+            value = get(field(value.getClass(), name), value);
         }
         return value;
     }
@@ -133,6 +145,26 @@ public final class RatisInternals {
             field(server.getClass(), "leaderStepDownWaitTime")
                     .set(server, server.properties().maxRpcTimeout());
             field(server.getClass(), "divisionProperties").set(server, timeout);
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            throw otherVersion(e);
+        }
+    }
+
+    /**
+     * Keeps the current leader from withdrawing its request permits when it steps down or stops. A concurrent reply would find a negative
+     * count ({@code ResourceSemaphore.assertAvailable}), log an error, and never complete its request. Ratis still refuses later requests,
+     * because it checks its role under the server lock. Call before the term's first reply.
+     */
+    void keepRequestPermits() {
+        try {
+            Object leader = ((AtomicReference<?>) getPath(server, "role", "leaderState")).get();
+            if (leader == null) {
+                return;
+            }
+            Object limits = getPath(leader, "pendingRequests", "pendingRequests", "resource");
+            for (Object semaphore : (List<?>) get(field(ResourceSemaphore.Group.class, "resources"), limits)) {
+                ((AtomicBoolean) getPath(semaphore, "reducePermits")).set(true); // means "already reduced"
+            }
         } catch (ReflectiveOperationException | RuntimeException e) {
             throw otherVersion(e);
         }

@@ -585,6 +585,7 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderReady() {
+        components().internals().keepRequestPermits();
         clock.startFrom(Stamp.millis(machine.state().lastStamp()));
         listener.leading();
     }
