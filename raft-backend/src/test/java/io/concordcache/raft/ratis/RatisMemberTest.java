@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -38,6 +39,8 @@ class RatisMemberTest {
     Path directory;
 
     private volatile Runnable beforeAppend = () -> {};
+    private volatile Runnable beforeLeading = () -> {};
+    private volatile boolean leading;
     private final CompletableFuture<Void> steppedDown = new CompletableFuture<>();
 
     @Test
@@ -93,7 +96,7 @@ class RatisMemberTest {
                 public Object remove(Object key) {
                     Object request = super.remove(key);
                     replying.complete(null);
-                    steppedDown.join();
+                    awaitStepDown();
                     return request;
                 }
             });
@@ -103,6 +106,27 @@ class RatisMemberTest {
         }
 
         assertThat(field(member, "backlog.entries", Integer.class)).isZero();
+    }
+
+    @Test
+    void aLeaderThatStopsWhileItBecomesReadyIsNotLeftLeading() throws Exception {
+        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        CompletableFuture<Void> ready = new CompletableFuture<>();
+        beforeLeading = () -> {
+            ready.complete(null);
+            awaitStepDown();
+        };
+        RatisMember member = RatisLauncher.startSingleNode(settings, directory, stateMachine(settings));
+        try (member) {
+            ready.get();
+        }
+
+        assertThat(steppedDown).isCompleted();
+        assertThat(leading).isFalse();
+    }
+
+    private void awaitStepDown() {
+        steppedDown.orTimeout(50, TimeUnit.SECONDS).join();
     }
 
     /** gRPC never terminates if the port's event loops stop before it has shut down. */
@@ -155,7 +179,14 @@ class RatisMemberTest {
                 },
                 new StateMachineListener() {
                     @Override
+                    public void leading() {
+                        beforeLeading.run();
+                        leading = true;
+                    }
+
+                    @Override
                     public void notLeading() {
+                        leading = false;
                         steppedDown.complete(null);
                     }
                 },

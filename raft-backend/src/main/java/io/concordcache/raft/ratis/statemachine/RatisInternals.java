@@ -153,7 +153,7 @@ public final class RatisInternals {
     /**
      * Keeps the current leader from withdrawing its request permits when it steps down or stops. A concurrent reply would find a negative
      * count ({@code ResourceSemaphore.assertAvailable}), log an error, and never complete its request. Ratis still refuses later requests,
-     * because it checks its role under the server lock. Call before the term's first reply.
+     * because it checks its role again after it takes a permit. Call before the term's first reply.
      */
     void keepRequestPermits() {
         try {

@@ -588,6 +588,11 @@ public final class RatisStateMachine extends BaseStateMachine {
         components().internals().keepRequestPermits();
         clock.startFrom(Stamp.millis(machine.state().lastStamp()));
         listener.leading();
+        // Ratis holds no lock here, so notifyNotLeader may have overtaken this call.
+        RaftServer.Division running = division;
+        if (running != null && !running.getInfo().isLeaderReady()) {
+            listener.notLeading();
+        }
     }
 
     @Override
