@@ -32,7 +32,8 @@ public record FixedRateWorkload(int valueBytes, int perSecond, long millis) {
         long spacing = TimeUnit.SECONDS.toNanos(1) / (2L * perSecond);
         long start = System.nanoTime();
         long end = start + TimeUnit.MILLISECONDS.toNanos(millis);
-        for (long due = start; due < end; due += spacing) {
+        // Without a sample, the latency would be reported as zero.
+        for (long due = start; due < end || gets.getTotalCount() == 0; due += spacing) {
             if (System.nanoTime() > due + spacing) {
                 continue;
             }
