@@ -396,6 +396,10 @@ public final class MembershipDecider {
                         : OperatorAdvice.recover(advice + "start all members and run: ", own);
             }
         }
+        if (running != null && own.member().id().equals(running.leader())) {
+            return new Decision.Wait("this member is no longer the leader, and the others have not elected a new one."
+                    + " If this lasts, check the members' CPU load and GC pauses, and the network between them");
+        }
         if (running != null && running.leader() != null) {
             return new Decision.Wait("the leader " + running.leader() + " does not reach this member at "
                     + own.member().address() + "; check the network and the leader's log");

@@ -115,6 +115,18 @@ class MembershipDeciderTest {
     }
 
     @Test
+    void aLeaderThatSteppedDownDoesNotReportThatItCannotReachItself() {
+        MembershipDecider policy = policy(context(A, 3, LostMajorityPolicy.WAIT));
+        ProbeResponseBuilder own = answer(A).in(0, THREE);
+
+        assertThat(problem(policy, peers(own, answer(B).in(0, THREE).ledBy(C)), 60))
+                .contains("the leader c does not reach this member");
+        assertThat(problem(policy, peers(own, answer(B).in(0, THREE).ledBy(A)), 61))
+                .contains("no longer the leader")
+                .doesNotContain("does not reach");
+    }
+
+    @Test
     void theTimeToLoadDoesNotCountAsTimeWithoutAQuorum() {
         MembershipDecider policy = policy(context(A, 3, LostMajorityPolicy.WAIT));
         ProbeResults alone = peers(answer(A).in(0, THREE));
