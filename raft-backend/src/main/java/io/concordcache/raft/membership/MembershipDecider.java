@@ -397,7 +397,7 @@ public final class MembershipDecider {
             }
         }
         if (running != null && own.member().id().equals(running.leader())) {
-            return new Decision.Wait("this member is no longer the leader, and the others have not elected a new one."
+            return new Decision.Wait("this member is no longer the leader, and no new leader has contacted it."
                     + " If this lasts, check the members' CPU load and GC pauses, and the network between them");
         }
         if (running != null && running.leader() != null) {
