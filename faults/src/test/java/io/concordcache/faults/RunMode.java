@@ -5,8 +5,8 @@ import java.util.List;
 
 /** The size of a run. */
 enum RunMode {
-    /** A few minutes, with each kind of fault a few times. */
-    QUICK(480, 40, 300_000, 2_500, 6_000),
+    /** Each kind of fault. The time limit allows for {@link ReadLeaseOption#LONG}, which many recoveries wait out. */
+    QUICK(900, 40, 300_000, 2_500, 6_000),
     /** Several hours, in parts that each use a new cluster. */
     NIGHTLY(900, 500, 3_000_000, 6_000, 90_000),
     /** One long-lived cluster without restarts, to find leaks. */
