@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
         name = "concord",
         description = "A strongly consistent cache: the server, and the commands that administer a cluster.",
         mixinStandardHelpOptions = true,
-        version = "concord 0.5.0",
+        version = "concord 0.6.0",
         scope = CommandLine.ScopeType.INHERIT,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
